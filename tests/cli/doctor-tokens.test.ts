@@ -7,8 +7,8 @@ import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 const judged = (node: string, status: 'pass' | 'fail' | 'not-evaluated', reason: string): JudgedCase => ({
   id: `identities/${node}/alice/-/-/accepted`,
   factors: {},
-  cell: { check: 'identities', node, identity: 'alice', part: 'accepted' },
-  verdict: { status, code: status === 'fail' ? 'refused' : 'ok', reason, evidence: [], data: {} },
+  test: { check: 'identities', node, identity: 'alice', part: 'accepted' },
+  result: { status, code: status === 'fail' ? 'refused' : 'ok', reason, evidence: [], data: {} },
 });
 
 test('names the node if one of three nodes rejects a token', () => {
@@ -30,7 +30,7 @@ test('groups nodes that reject a token for the same reason, and passes a token o
 test('reports a node that requires no token', () => {
   const at = (node: string, status: 'pass' | 'fail'): JudgedCase => {
     const one = judged(node, status, 'n lets in a caller without a token');
-    return { ...one, cell: { check: 'identities', node, part: 'no-token' }, verdict: { ...one.verdict, code: 'let-in' } };
+    return { ...one, test: { check: 'identities', node, part: 'no-token' }, result: { ...one.result, code: 'let-in' } };
   };
   expect(authenticationComplaints([at('n1', 'pass'), at('n2', 'fail')])).toMatchObject([
     { state: 'problem', detail: 'no valid token is needed on n2' },

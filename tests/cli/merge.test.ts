@@ -29,12 +29,12 @@ test('the merged records of shards give the same results as an unsharded run', a
     record: 'all.ndjson',
     findings: whole.findings.map(({ id, culprits }) => ({ id, culprits })),
   });
-  const casesOf = async (name: string) => assessOnItsDay(await readRecord(join(place.folder, name)), allChecks).view.cells;
+  const casesOf = async (name: string) => assessOnItsDay(await readRecord(join(place.folder, name)), allChecks).view.cases;
   const [ofMerged, ofWhole] = [await casesOf('all.ndjson'), await casesOf('whole.ndjson')];
   // Every test case has the same result in both runs, unless a run reports that it was starved of CPU.
-  const starved = new Set([...ofMerged, ...ofWhole].filter(({ verdict }) => verdict.code === 'observer-failed').map(({ id }) => id));
+  const starved = new Set([...ofMerged, ...ofWhole].filter(({ result }) => result.code === 'observer-failed').map(({ id }) => id));
   const resultsOf = (cases: typeof ofWhole) =>
-    cases.map(({ id, verdict }) => (starved.has(id) ? id : `${id} ${verdict.status} ${verdict.code}`)).toSorted();
+    cases.map(({ id, result }) => (starved.has(id) ? id : `${id} ${result.status} ${result.code}`)).toSorted();
   expect(resultsOf(ofMerged)).toEqual(resultsOf(ofWhole));
   const summariesOf = ({ checks }: typeof whole) => checks.filter(({ id }) => ![...starved].some((one) => one.startsWith(`${id}/`)));
   expect(summariesOf(documentOf(merged))).toEqual(summariesOf(whole));

@@ -124,7 +124,7 @@ test('cached errors fail the gate, and accuse no provider', async () => {
   for (const key of await keysLike(`${responsePrefix}*`)) await lab.redis.command('SET', key, error, 'KEEPTTL');
   const { document, view } = await runGate({}, { specs: chats.map((chat, nth) => ({ name: `spec ${nth}`, as: 'ops', chat })) });
   expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'cached-response-outdated', severity: 'error' }] });
-  expect(view.cells.filter(({ verdict }) => verdict.code === 'outdated-answer')).toHaveLength(3);
+  expect(view.cases.filter(({ result }) => result.code === 'outdated-answer')).toHaveLength(3);
 });
 
 const untested = (advice: string) => ({ unmarkedChats: 0, notTested: [expect.stringContaining(advice)] });

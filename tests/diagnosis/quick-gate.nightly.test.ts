@@ -22,7 +22,7 @@ async function quickGate(lab: Pick<Lab, 'clusterFile' | 'env'>, settings: object
   // `spent` also counts the side probe of each slow chat, and so depends on the speed of the machine.
   const requests = new Set(observations.flatMap(({ question }) => (question.kind === 'http' ? [question.key] : []))).size;
   const laterChecks = [
-    ...new Set(planned?.cells.filter((cell) => !isInQuickRun(started.cluster, cell, stageOf)).map(({ check }) => check)),
+    ...new Set(planned?.cells.filter((test) => !isInQuickRun(started.cluster, test, stageOf)).map(({ check }) => check)),
   ];
   return { ...document, requests, stderr, text: judged.stdout.replace(/\s+/g, ' '), laterChecks };
 }

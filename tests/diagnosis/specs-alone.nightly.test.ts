@@ -69,8 +69,8 @@ describe("README's file on a healthy cluster", () => {
     const sent = (text: string) =>
       view.record.observations.filter(({ question, outcome }) => outcome.kind !== 'withheld' && JSON.stringify(question).includes(text));
     expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([3, 0]);
-    const ofNodes = view.cells.filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined);
-    expect(ofNodes.map(({ verdict }) => verdict.status)).toEqual(['pass', 'pass', 'pass']);
+    const ofNodes = view.cases.filter(({ test }) => test.check === 'shared-database' && test.node !== undefined);
+    expect(ofNodes.map(({ result }) => result.status)).toEqual(['pass', 'pass', 'pass']);
   });
 
   test.each([
@@ -212,7 +212,7 @@ describe('a dashboard change', () => {
     const identities = [{ username: 'admin', token: reference('AISBF_TOKEN_ADMIN') }, desk];
     const run = await gate(withNeighbour({ entry, identities, require: ['specs', 'dashboard-session'] }));
     expect(summaryOf(run)).toEqual(['error: The dashboard behind the balancer does not use the shared database']);
-    expect(run.view.cells.find(({ cell }) => cell.part === 'browser')?.verdict.status).toBe('fail');
+    expect(run.view.cases.find(({ test }) => test.part === 'browser')?.result.status).toBe('fail');
   });
 
   test("is shared with a neighbour whose probe leads to a node on our database, and not with staging's on the same server", async () => {
@@ -223,7 +223,7 @@ describe('a dashboard change', () => {
     ];
     const run = await gate(readmeFile({ neighbours }), { checks: [sharedDatabase] });
     expect(summaryOf(run)).toEqual(['warning: Environment green writes to our database']);
-    expect(run.view.cells.find(({ cell }) => cell.part === 'neighbour-staging')?.verdict.status).toBe('pass');
+    expect(run.view.cases.find(({ test }) => test.part === 'neighbour-staging')?.result.status).toBe('pass');
     expect(run.document.exitCode).toBe(0);
   });
 
@@ -236,8 +236,8 @@ describe('a dashboard change', () => {
     const url = Object.assign(new URL(lab.env['AISBF_MYSQL_URL'] ?? ''), { username: 'narrow', password: 'narrow-password' }).href;
     const support = [{ name: 'support responds', as: 'admin', chat: { model: 'rotation/support-private-rotation', prompt: 'ping' } }];
     const run = await gate(withNeighbour({ mysql: { url: reference('NARROW') }, specs: support }), { env: { ...lab.env, NARROW: url } });
-    const ofNodes = run.view.cells.filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined);
-    expect(ofNodes.map(({ verdict }) => verdict)).toMatchObject(Array(3).fill({ status: 'pass', data: { rung: 'spends' } }));
+    const ofNodes = run.view.cases.filter(({ test }) => test.check === 'shared-database' && test.node !== undefined);
+    expect(ofNodes.map(({ result }) => result)).toMatchObject(Array(3).fill({ status: 'pass', data: { rung: 'spends' } }));
     expect(summaryOf(run)).toEqual([]);
   });
 });
@@ -334,7 +334,7 @@ test('a node on a second primary passes, and is named once that server has stopp
   await node.restart();
   const { document, view } = await gate(withNeighbour());
   expect(document).toMatchObject({ exitCode: 0, findings: [] });
-  expect(view.cells.find(({ cell }) => cell.check === 'shared-database' && cell.node === 'node-3')?.verdict.status).toBe('pass');
+  expect(view.cases.find(({ test }) => test.check === 'shared-database' && test.node === 'node-3')?.result.status).toBe('pass');
 
   await lab.mysql.script('STOP SLAVE');
   await second.script('STOP SLAVE; SET GLOBAL read_only = 1');

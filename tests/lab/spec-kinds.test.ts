@@ -44,7 +44,7 @@ afterAll(() => lab.stop());
 async function runSpecs(specs?: readonly string[]) {
   const checks = allChecks.filter(({ id }) => id === 'specs');
   const { view, document } = await runUntilNotBusy({ cluster: await writeLabClusterFile(lab, userFile), env: lab.env, checks, specs });
-  return { results: specResultsOf(view.cells), document };
+  return { results: specResultsOf(view.cases), document };
 }
 
 async function expectFailures(failures: readonly Failure[]): Promise<void> {

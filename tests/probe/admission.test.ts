@@ -19,7 +19,7 @@ async function through(statusOf: (userAgent: string, nth: number) => number) {
   const cluster = clusterOf([node.url], { entry: { url: balancer.url }, allow: [] });
   const { view } = await runChecks({ cluster, checks: [balancerParity] });
   return {
-    status: view.cells.find(({ cell }) => cell.part === 'answers')?.verdict.status,
+    status: view.cases.find(({ test }) => test.part === 'answers')?.result.status,
     admissions: view.record.observations.flatMap(({ admission }) => admission ?? []),
     headers: balancer.requests.at(-1)?.headers,
   };

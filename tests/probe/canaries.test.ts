@@ -133,7 +133,7 @@ test.each([
   await stores.redis.command('ACL', 'SETUSER', 'default', `-${command}`);
   onTestFinished(async () => void (await stores.redis.command('ACL', 'SETUSER', 'default', `+${command}`)));
   const { view, document } = await runChecks({ cluster: clusterAt('http://127.0.0.1:1', { allow: ['mutates'] }), checks: [redisHealth] });
-  expect(view.cells.find(({ cell }) => cell.part === part)?.verdict.status).toBe('not-applicable');
+  expect(view.cases.find(({ test }) => test.part === part)?.result.status).toBe('not-applicable');
   expect(document.findings.filter(({ layer }) => layer === 'cache')).toEqual([]);
   expect(renderTerminal(view, document, { color: false }).replaceAll(/\s+/g, ' ')).toContain(
     `${area} (the account in redis.url may not send ${command})`,

@@ -70,7 +70,7 @@ test('a healthy cluster with thousands of described models passes, and its recor
   expect(document.findings.map(({ id }) => id)).toEqual(['coverage-too-small']);
   expect(document.exitCode).toBe(0);
   const judged = assess(await readRecord(record), allChecks, { now: new Date(), recordPath: record });
-  expect(judged.view.cells.map(({ id, verdict }) => [id, verdict])).toEqual(view.cells.map(({ id, verdict }) => [id, verdict]));
+  expect(judged.view.cases.map(({ id, result }) => [id, result])).toEqual(view.cases.map(({ id, result }) => [id, result]));
   await rm(folder, { recursive: true });
 });
 
@@ -78,7 +78,7 @@ test('a node that lacks one model of thousands is named, with the model', async 
   const renamed = (item: object, nth: number): object => described(nth === 7 ? { ...item, id: 'a/renamed-model' } : item);
   await using nodes = await describedNodes((node) => (node === 3 ? renamed : described));
   const { view } = await runChecks({ cluster: clusterOf(nodes.urls), disambiguate: false });
-  const differing = view.cells.filter(({ cell, verdict }) => cell.check === 'same-inventory' && verdict.status === 'fail');
-  expect(differing.map(({ cell }) => cell.part)).toEqual(['models']);
-  expect(differing[0]?.verdict.reason).toContain('a/renamed-model');
+  const differing = view.cases.filter(({ test, result }) => test.check === 'same-inventory' && result.status === 'fail');
+  expect(differing.map(({ test }) => test.part)).toEqual(['models']);
+  expect(differing[0]?.result.reason).toContain('a/renamed-model');
 });

@@ -54,7 +54,7 @@ test('a node with a stale Date header after a standstill is probed again and not
   const toStill = observations.filter(({ question: request }) => request.factors.node === 'n1');
   expect(toStill.map(({ question: request }) => request.kind === 'http' && request.pauseMs !== undefined)).toEqual([false, true]);
   const byKey = new Map(observations.map((observation) => [observation.question.key, observation]));
-  const seen: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
+  const responses: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
   const ctx = { cluster, contract: CONTRACT, seed: 'seed' };
-  expect(clockSkew.cells(ctx).map((testCase) => judged(clockSkew, testCase, ctx, seen).status)).toEqual(['pass', 'pass']);
+  expect(clockSkew.cells(ctx).map((testCase) => judged(clockSkew, testCase, ctx, responses).status)).toEqual(['pass', 'pass']);
 });

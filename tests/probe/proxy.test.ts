@@ -203,7 +203,7 @@ describe('a declared proxy with TLS', () => {
   it('hides the certificate if it blocks the handshake, and the check says why', async () => {
     await using proxy = await proxied({ refuses: 403 });
     const { view, document } = await runChecks({ cluster: safe({ url: proxy.url }), checks: [tlsCheck] });
-    expect(view.cells.map(({ verdict }) => [verdict.status, verdict.code])).toEqual([['unknown', 'proxy-failed']]);
+    expect(view.cases.map(({ result }) => [result.status, result.code])).toEqual([['unknown', 'proxy-failed']]);
     expect(document.findings.map(({ id, fix }) => [id, fix])).toEqual([['proxy-fails', 'harness']]);
   });
 });
@@ -282,8 +282,8 @@ describe('the diagnosis', () => {
     expect(document.findings.map(({ id }) => id)).not.toContain('proxy-fails');
     expect(document.proxy?.places).toEqual({ n1: proxy.url });
     expect(proxy.requests.length).toBe(server.requests.length);
-    const connections = view.cells.find(({ cell }) => cell.part === 'connections');
-    expect(connections?.verdict.status).not.toBe('pass');
+    const connections = view.cases.find(({ test }) => test.part === 'connections');
+    expect(connections?.result.status).not.toBe('pass');
   });
 
   it('says nothing of a proxy where none is declared', async () => {

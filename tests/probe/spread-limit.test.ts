@@ -39,7 +39,7 @@ async function judge(servers: readonly TestServer[], change: Partial<Cluster>) {
   );
   const { view, document } = await runChecks({ cluster, checks: [spreadLimit] });
   expect(JSON.stringify(view.record)).not.toContain(TOKEN);
-  return { verdict: view.cells[0]?.verdict, planned: view.record.planned?.worstCase, spent: document.spent };
+  return { result: view.cases[0]?.result, planned: view.record.planned?.worstCase, spent: document.spent };
 }
 
 test.each<readonly [RateLimit['counted'], RateLimit['counted'], string]>([
@@ -53,8 +53,8 @@ test.each<readonly [RateLimit['counted'], RateLimit['counted'], string]>([
   await using one = await limitedBy(of());
   await using two = await limitedBy(of());
   await using three = await limitedBy(of());
-  const { verdict, planned, spent } = await judge([one, two, three], { rateLimit: declared(said) });
-  expect(verdict).toMatchObject({ code, data: { counted } });
+  const { result, planned, spent } = await judge([one, two, three], { rateLimit: declared(said) });
+  expect(result).toMatchObject({ code, data: { counted } });
   expect(spent.requests).toBeLessThanOrEqual(planned?.requests ?? 0);
   expect(spent.requests).toBeLessThanOrEqual(2 * REQUESTS + 3);
   expect(spent.completions).toBe(0);
@@ -64,8 +64,8 @@ test.each<readonly [RateLimit['counted'], RateLimit['counted'], string]>([
 test('nothing is sent without the permission to spend', async () => {
   await using one = await limitedBy(limiter());
   await using two = await limitedBy(limiter());
-  const { verdict } = await judge([one, two], { rateLimit: declared('node'), allow: [] });
-  expect(verdict).toMatchObject({ status: 'not-evaluated', code: 'withheld', data: { because: 'effect-not-allowed' } });
+  const { result } = await judge([one, two], { rateLimit: declared('node'), allow: [] });
+  expect(result).toMatchObject({ status: 'not-evaluated', code: 'withheld', data: { because: 'effect-not-allowed' } });
   expect(one.requests).toEqual([]);
 });
 
@@ -74,6 +74,6 @@ test('a second run within the window reports that the identity was used, and bla
   for (let sent = 0; sent < 5; sent += 1) shared.check('/api/x', `Bearer ${TOKEN}`, Date.now() - 30_000);
   await using one = await limitedBy(shared);
   await using two = await limitedBy(shared);
-  const { verdict } = await judge([one, two], { rateLimit: declared('cluster') });
-  expect(verdict).toMatchObject({ status: 'unknown', code: 'inconclusive', data: { because: 'used-before' } });
+  const { result } = await judge([one, two], { rateLimit: declared('cluster') });
+  expect(result).toMatchObject({ status: 'unknown', code: 'inconclusive', data: { because: 'used-before' } });
 });

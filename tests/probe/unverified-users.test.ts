@@ -51,7 +51,7 @@ async function run(keys: object, checkIds = ['dashboard-session', 'specs']) {
     warns: document.findings.some(({ id, checks }) => id === 'coverage-too-small' && checks.length > 0),
     exitCode: document.exitCode,
     notTested: document.coverage?.notCovered.find(({ area }) => area === 'dashboard logins')?.sentence,
-    reasons: [...new Set(view.cells.map(({ verdict }) => verdict.reason))],
+    reasons: [...new Set(view.cases.map(({ result }) => result.reason))],
   };
 }
 

@@ -17,6 +17,6 @@ export async function runAndReplay(options: RunChecksOptions): Promise<RunChecks
   // The observations of this machine and the repeats are omitted, because the diagnosis revises results with them.
   const { repeated: __, ...once } = result.view.record;
   const replayed = judgeRecord({ ...once, ...('type' in ended ? { ended } : {}) }, allChecks, contractOf);
-  expect(Object.fromEntries(replayed.cells.map(({ id, verdict }) => [id, textOf(verdict)]))).toEqual(Object.fromEntries(live));
+  expect(Object.fromEntries(replayed.cases.map(({ id, result }) => [id, textOf(result)]))).toEqual(Object.fromEntries(live));
   return result;
 }

@@ -13,8 +13,8 @@ interface Chat {
 /** A node passes on the error of its provider's client library in these words. */
 const PROVIDER_ERROR = /Error code: \d{3}|Connection error/;
 
-function chatsToNodes({ seen }: RunView): readonly Chat[] {
-  return [...seen.all()].flatMap(({ question, outcome }): readonly Chat[] => {
+function chatsToNodes({ responses }: RunView): readonly Chat[] {
+  return [...responses.all()].flatMap(({ question, outcome }): readonly Chat[] => {
     if (question.kind !== 'http' || question.chat === undefined || question.to.kind !== 'node') return [];
     const model = /"model":"[^"]+"/.exec(JSON.stringify(question.body ?? null))?.[0] ?? question.path;
     const chat = { node: question.to.id, model, providers: (question.chat.providers ?? []).filter((name) => !name.startsWith('user/')) };
@@ -31,7 +31,7 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
   const chats = chatsToNodes(view);
   const failures = chats.filter(({ result }) => result === 'provider-error');
   if (failures.length === 0 || allow.includes('harm')) return [];
-  const repeats = view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
+  const repeats = view.cases.flatMap((testCase) => (testCase.result.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
   const commands = [...findings.map(({ next }) => next), ...repeats];
   const namesIn = (sentence: RegExp) => sentence.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
   const nodesToRepair = [...namesIn(/, so repair (.+?) first/), ...namesIn(/Repair (?!the cause)([^.]+?) first, and then enable/)];

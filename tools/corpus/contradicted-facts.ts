@@ -10,9 +10,9 @@ interface Account {
   readonly areActive: readonly boolean[];
 }
 
-function accountOf({ ctx, seen }: RunView, id: string): Account {
+function accountOf({ ctx, responses }: RunView, id: string): Account {
   const username = ctx.cluster.identities.find((identity) => identity.id === id)?.username;
-  const rows = [...seen.all()].flatMap(({ question, outcome }) => {
+  const rows = [...responses.all()].flatMap(({ question, outcome }) => {
     if (question.step !== undefined || outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return [];
     return outcome.answer.rows.map((row) => ({ row, isOfToken: question.factors.identity === id }));
   });

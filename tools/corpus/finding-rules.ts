@@ -86,7 +86,7 @@ const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
 };
 
 function subjectOf({ view, causes }: Assessment, finding: Finding): Subject {
-  const failures = view.cells.filter(({ id, verdict }) => verdict.status === 'fail' && causes.get(id)?.includes(finding) === true);
+  const failures = view.cases.filter(({ id, result }) => result.status === 'fail' && causes.get(id)?.includes(finding) === true);
   const providers = finding.culprits.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
   const failedCalls = view.record.observations.filter(
     ({ question, outcome }) => providers.includes(question.factors.provider ?? '') && responseOf(outcome)?.status === 500,
@@ -95,11 +95,11 @@ function subjectOf({ view, causes }: Assessment, finding: Finding): Subject {
   return {
     finding,
     sparesNode: failingNodes.size > 0 && view.ctx.cluster.nodes.some(({ id, drain }) => drain === undefined && !failingNodes.has(id)),
-    outcomes: failures.flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '')?.outcome ?? []),
-    hasRows: failures.some(({ verdict }) => verdict.evidence.some((key) => view.seen.get(key)?.question.kind === 'sql')),
+    outcomes: failures.flatMap(({ result }) => view.responses.get(result.evidence[0] ?? '')?.outcome ?? []),
+    hasRows: failures.some(({ result }) => result.evidence.some((key) => view.responses.get(key)?.question.kind === 'sql')),
     failedThroughBalancer: failedRequestsToBalancer(view.record.observations),
-    hasPassedThroughBalancer: view.cells.some(({ cell, verdict }) => cell.entry === 'balancer' && verdict.status === 'pass'),
-    hasPassingTests: view.cells.some(({ verdict }) => verdict.status === 'pass'),
+    hasPassedThroughBalancer: view.cases.some(({ test, result }) => test.entry === 'balancer' && result.status === 'pass'),
+    hasPassingTests: view.cases.some(({ result }) => result.status === 'pass'),
   };
 }
 

@@ -4,7 +4,7 @@ import { contradictedFacts } from './contradicted-facts.js';
 
 // The six invariants of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.
 
-type Case = RunView['cells'][number];
+type Case = RunView['cases'][number];
 
 interface Subject {
   readonly finding: Finding;
@@ -18,14 +18,14 @@ const named = ({ culprits }: Finding, kind: string): readonly string[] =>
 
 const says = ({ evidence }: Finding, pattern: RegExp): boolean => evidence.facts.some((fact) => pattern.test(fact));
 
-function bodyOf(view: RunView, { verdict }: Case): string {
-  const outcome = view.seen.get(verdict.evidence[0] ?? '')?.outcome;
+function bodyOf(view: RunView, { result }: Case): string {
+  const outcome = view.responses.get(result.evidence[0] ?? '')?.outcome;
   return outcome?.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.body : '';
 }
 
 /** Returns the responses to the chats over the finding's provider that did not go through its nodes. */
 function responsesElsewhere({ finding, view }: Subject) {
-  return [...view.seen.all()].flatMap(({ question, outcome }) => {
+  return [...view.responses.all()].flatMap(({ question, outcome }) => {
     if (question.kind !== 'http' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return [];
     const node = question.to.kind === 'node' ? question.to.id : outcome.answer.servedBy?.node;
     const reachesProvider = named(finding, 'provider').some((provider) => question.chat?.providers?.includes(provider));
@@ -40,18 +40,18 @@ const isDrift = ({ id }: Finding): boolean => id === 'node-config-differs' || id
 
 function blamesWorkingNode({ finding, view }: Subject): boolean {
   const chatsOn = (isSuspect: boolean) =>
-    view.cells.filter(({ cell }) => cell.check === 'route-matrix' && cell.node && named(finding, 'node').includes(cell.node) === isSuspect);
-  const passingRoutes = chatsOn(true).flatMap(({ cell, verdict }) => (verdict.status === 'pass' ? [cell.route] : []));
+    view.cases.filter(({ test }) => test.check === 'route-matrix' && test.node && named(finding, 'node').includes(test.node) === isSuspect);
+  const passingRoutes = chatsOn(true).flatMap(({ test, result }) => (result.status === 'pass' ? [test.route] : []));
   return (
-    !chatsOn(true).some(({ verdict }) => verdict.status === 'fail') &&
+    !chatsOn(true).some(({ result }) => result.status === 'fail') &&
     chatsOn(false).some(
-      ({ cell, basis, verdict }) => verdict.status === 'fail' && basis?.author === 'provider' && passingRoutes.includes(cell.route),
+      ({ test, basis, result }) => result.status === 'fail' && basis?.author === 'provider' && passingRoutes.includes(test.route),
     )
   );
 }
 
 const sqlRowsIn = (view: RunView) =>
-  [...view.seen.all()].flatMap(({ outcome }) =>
+  [...view.responses.all()].flatMap(({ outcome }) =>
     outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? [outcome.answer.rows] : [],
   );
 
@@ -72,7 +72,7 @@ function anonymousTitle(finding: Finding): string {
 const STOCK_CHECKS = /^(From the balancer's machine, check whether .+ is running|Check whether the balancer is running and listening)/;
 
 const isLostAlike = (failures: readonly Case[]): boolean =>
-  new Set(failures.flatMap(({ cell, verdict }) => (cell.entry === 'balancer' ? [] : (verdict.data['class'] ?? [])))).size <= 1;
+  new Set(failures.flatMap(({ test, result }) => (test.entry === 'balancer' ? [] : (result.data['class'] ?? [])))).size <= 1;
 
 const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
   '1: confines a failure to nodes, and no identical request passed elsewhere': ({ finding }) => {
@@ -93,7 +93,7 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     responsesElsewhere(subject).filter(({ status }) => status === 200).length + subject.failures.length < 6,
   '2: blames the nodes on which requests work': (subject) => isDrift(subject.finding) && blamesWorkingNode(subject),
   '2: does not show both values': ({ finding, failures }) =>
-    isDrift(finding) && failures.some(({ verdict }) => verdict.code.startsWith('differs')) && !says(finding, / on .+, .*on /),
+    isDrift(finding) && failures.some(({ result }) => result.code.startsWith('differs')) && !says(finding, / on .+, .*on /),
   '3: changes route policy, although MySQL has the route': (subject) => subject.finding.fix === 'route-policy' && lacksStoredRoute(subject),
   '3: changes route policy, and does not say that MySQL was not read': ({ finding, view }) =>
     finding.fix === 'route-policy' && sqlRowsIn(view).length === 0 && !says(finding, /not read/),
@@ -112,8 +112,7 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     finding.firstCheck.includes('accepts this response') &&
     failures.length > 0 &&
     failures.every(
-      ({ factors, verdict }) =>
-        verdict.data['meaning'] === 'completed' && (factors.provider ?? verdict.data['servedProvider']) !== undefined,
+      ({ factors, result }) => result.data['meaning'] === 'completed' && (factors.provider ?? result.data['servedProvider']) !== undefined,
     ),
   '5: has a stock first check, although all requests were lost alike': ({ finding, failures }) =>
     STOCK_CHECKS.test(finding.firstCheck) && isLostAlike(failures),
@@ -121,14 +120,14 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     contradictedFacts(
       view,
       finding,
-      failures.flatMap(({ cell }) => cell.identity ?? []),
+      failures.flatMap(({ test }) => test.identity ?? []),
     ).length > 0,
 };
 
 /** Returns one line for each invariant that a finding of the run breaks. */
 export function brokenInvariants({ view, causes, document: { findings } }: Assessment): readonly string[] {
   return findings.flatMap((finding) => {
-    const failures = view.cells.filter(({ id, verdict }) => verdict.status === 'fail' && causes.get(id)?.includes(finding) === true);
+    const failures = view.cases.filter(({ id, result }) => result.status === 'fail' && causes.get(id)?.includes(finding) === true);
     const subject = { finding, others: findings.filter((other) => other !== finding), view, failures };
     return Object.entries(BREACHES).flatMap(([breach, applies]) => (applies(subject) ? `${finding.id} breaks invariant ${breach}` : []));
   });

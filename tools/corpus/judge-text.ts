@@ -29,11 +29,9 @@ export function findingLine({ id, severity, layer, fix, culprits, rivals }: Find
   return [id, suspects, severity, `layer ${layer ?? 'unknown'}`, `fix ${fix ?? 'unknown'}`].join(', ');
 }
 
-function failuresIn({ cells }: RunView): string {
-  const failing = cells.filter(
-    ({ verdict: { status, code } }) => status === 'fail' || (status === 'unknown' && code !== 'observer-failed'),
-  );
-  return [...new Set(failing.map(({ cell, verdict }) => `${cell.check} ${verdict.code}`))].toSorted().join(', ');
+function failuresIn({ cases }: RunView): string {
+  const failing = cases.filter(({ result: { status, code } }) => status === 'fail' || (status === 'unknown' && code !== 'observer-failed'));
+  return [...new Set(failing.map(({ test, result }) => `${test.check} ${result.code}`))].toSorted().join(', ');
 }
 
 /** Diagnoses a stored run record (NDJSON). Returns the findings, and their errors compared with the injected faults or with `wanted`. */

@@ -14,9 +14,9 @@ type Kind = (typeof PLANTED_KINDS)[number];
 function innocentOf(view: RunView, claims: readonly Claim[], factor: Kind): Suspect | undefined {
   const suspected = [
     ...claims.flatMap(({ finding }) => [...finding.culprits, ...finding.rivals.flat()]).map(({ level }) => level),
-    ...view.cells.map((testCase) => dataString(testCase, 'faultyNode')),
+    ...view.cases.map((testCase) => dataString(testCase, 'faultyNode')),
   ];
-  const tested = unique(view.cells.filter(isConclusive).flatMap((testCase) => levelsOf(testCase, factor)));
+  const tested = unique(view.cases.filter(isConclusive).flatMap((testCase) => levelsOf(testCase, factor)));
   const level = tested.find((name) => !suspected.includes(name) && (factor !== 'entry' || name === 'balancer'));
   return level === undefined || tested.length < 2 ? undefined : { factor, level };
 }

@@ -56,9 +56,9 @@ function isIntended(view: RunView, observation: Observation): boolean {
     JSON.stringify(one?.question.kind === 'http' && [one.question.path, one.question.bearer, errorOrLocationOf(one)]);
   if (observation.question.kind !== 'http' || observation.question.step !== undefined) return false;
   const status = httpResponseOf(observation)?.status ?? 0;
-  const passed = view.cells.flatMap(({ verdict }) => (verdict.status === 'pass' ? verdict.evidence : []));
+  const passed = view.cases.flatMap(({ result }) => (result.status === 'pass' ? result.evidence : []));
   const isInvalid = observation.question.chat === undefined && (status === 400 || status === 422);
-  return isInvalid || (status < 500 && passed.some((key) => keyOf(view.seen.get(key)) === keyOf(observation)));
+  return isInvalid || (status < 500 && passed.some((key) => keyOf(view.responses.get(key)) === keyOf(observation)));
 }
 
 function firstLinesOf(report: string, { title }: Finding): string {
@@ -72,13 +72,13 @@ function firstLinesOf(report: string, { title }: Finding): string {
 
 export function quotedErrors({ view, document, causes }: Assessment): readonly QuotedError[] {
   const report = document.exitCode === 0 ? '' : renderTerminal(view, document, { color: false });
-  const failed = view.cells.filter(({ verdict }) => verdict.status === 'fail');
+  const failed = view.cases.filter(({ result }) => result.status === 'fail');
   return document.findings
     .filter(({ waived }) => waived === null)
     .flatMap((finding) => {
       const responses = failed
         .filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprintOf(finding)))
-        .flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
+        .flatMap(({ result }) => view.responses.get(result.evidence[0] ?? '') ?? []);
       const byText = new Map(responses.map((response) => [stableWords(errorOrLocationOf(response) ?? ''), response]));
       const texts = [...byText].filter(([text]) => text !== '');
       const firstLines = firstLinesOf(report, finding);

@@ -27,12 +27,12 @@ function promisesAllRoutes({ view: { record }, document }: Assessment): boolean 
 /** Rule 1: with `spends`, exit code 0 means that every declared route met its expectation on every node. */
 function untestedRoutes(assessment: Assessment): readonly string[] {
   if (!promisesAllRoutes(assessment)) return [];
-  const { cells, record } = assessment.view;
+  const { cases, record } = assessment.view;
   const { nodes, routes } = record.started.cluster;
   const checksOfRun = record.started.checks.map(({ id }) => id);
   const isMet = (route: string, node: string, check: string): boolean => {
-    const statuses = cells.flatMap(({ cell, verdict }) =>
-      cell.route === route && cell.node === node && cell.check === check ? verdict.status : [],
+    const statuses = cases.flatMap(({ test, result }) =>
+      test.route === route && test.node === node && test.check === check ? result.status : [],
     );
     // The chat must have completed, while a limit may be untestable, such as the cost of a provider that reports no usage.
     const isTested = statuses.includes('pass') || (check !== 'route-matrix' && statuses.includes('not-applicable'));
@@ -53,7 +53,7 @@ function hasFailed({ question, outcome }: Observation): boolean {
   );
 }
 
-const evidenceOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(cases.flatMap(({ verdict }) => verdict.evidence));
+const evidenceOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(cases.flatMap(({ result }) => result.evidence));
 
 function componentsOf({ question: { factors }, outcome }: Observation): readonly string[] {
   const { node, identity, provider, candidates = [], entry } = factors;
@@ -73,23 +73,23 @@ function componentsOf({ question: { factors }, outcome }: Observation): readonly
 /** Rule 2: every failed probe belongs to a finding or to a remark, unless it only lacks a grant. */
 function hiddenFailures({ view, document, causes }: Assessment): readonly string[] {
   if (view.record.started.shard !== undefined) return [];
-  const explained = evidenceOf(view.cells.filter(({ id }) => causes.has(id)));
+  const explained = evidenceOf(view.cases.filter(({ id }) => causes.has(id)));
   const suspects = new Set(
     document.findings.flatMap(({ culprits }) => culprits.flatMap(({ factor, level }) => [factor, `${factor} ${level}`])),
   );
-  const orphans = [...view.seen.all()].filter(
+  const orphans = [...view.responses.all()].filter(
     (probe) => hasFailed(probe) && !explained.has(probe.question.key) && !componentsOf(probe).some((name) => suspects.has(name)),
   );
   const remarked = Number(/^(\d+) probes? failed/m.exec(document.remarks?.join('\n') ?? '')?.[1] ?? 0);
   return orphans.length <= remarked ? [] : [`${orphans.length - remarked} failed probes belong to no finding and no remark`];
 }
 
-const mayPassWithTime = ({ cells }: RunView, check: string, reason: string): boolean =>
-  cells.some(
-    ({ cell, verdict }) =>
-      cell.check === check &&
-      verdict.reason === reason &&
-      (TRANSIENT.includes(String(verdict.data['because'])) || TRANSIENT_CODES.includes(verdict.code)),
+const mayPassWithTime = ({ cases }: RunView, check: string, reason: string): boolean =>
+  cases.some(
+    ({ test, result }) =>
+      test.check === check &&
+      result.reason === reason &&
+      (TRANSIENT.includes(String(result.data['because'])) || TRANSIENT_CODES.includes(result.code)),
   );
 
 /** Rule 3: "run it again" is advised only where time can change the result. */

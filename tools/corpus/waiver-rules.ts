@@ -50,10 +50,10 @@ export function tryWaivers(view: RunView, findings: readonly Finding[]) {
   const [earlier = waived, expired = waived] = findings.some(({ replaces }) => replaces !== undefined)
     ? [runWith(view, waiversOf(origins)), runWith(view, waiversOf(origins, '2020-01-01'))]
     : [];
-  const listed = new Set(waived.causes.flatMap(({ cells }) => cells));
+  const listed = new Set(waived.causes.flatMap(({ cases }) => cases));
   const listedBefore = explainedBy(claims.flatMap(originsOf));
   // A waiver must name a suspect, and covers no failure that its finding did not have.
-  const wasAllWaivable = origins.every(hasSuspect) && view.cells.filter(isFailedCase).every(({ id }) => listedBefore.has(id));
+  const wasAllWaivable = origins.every(hasSuspect) && view.cases.filter(isFailedCase).every(({ id }) => listedBefore.has(id));
   const isBlockedByWaived = waived.tests.some(({ testCase, standing }) => blocksRun(standing) && listed.has(testCase.id));
   const breaches = {
     'a waiver changes a finding': [...new Set([waived, earlier, expired])].some(

@@ -18,7 +18,7 @@ async function diagnoseWith(lab: Lab, failure: Failure, record: string): Promise
   gate.arm();
   const since = performance.now();
   const { document, view } = await runChecksOnLab({ ...lab, env: installed.env }, { record });
-  const busyRuns = Number(view.cells.some(({ verdict }) => verdict.data['because'] === 'busy'));
+  const busyRuns = Number(view.cases.some(({ result }) => result.data['because'] === 'busy'));
   return { proof, ...gate.counts, busyRuns, seconds: Math.round((performance.now() - since) / 1000), document };
 }
 

@@ -33,8 +33,8 @@ export function printGate(seed: number, gate: Gate, withTestCases: boolean): voi
   print(`seed ${seed}: ${mistakesOf(gate).join(', ') || 'right'}; exit ${document.exitCode}, ${figures}`);
   print(`  ${fieldsOf(shape)}${fault ? `; ${fieldsOf({ ...fault, hits })}` : ''}`);
   for (const { area, declare } of stageCoverage(view)) print(`  not tested: ${area} (${declare})`);
-  const notPassed = withTestCases ? view.cells.filter(({ verdict }) => !['pass', 'not-applicable'].includes(verdict.status)) : [];
-  for (const { id, verdict } of notPassed) print(`  ${verdict.status} ${id}: ${verdict.reason}`);
+  const notPassed = withTestCases ? view.cases.filter(({ result }) => !['pass', 'not-applicable'].includes(result.status)) : [];
+  for (const { id, result } of notPassed) print(`  ${result.status} ${id}: ${result.reason}`);
   for (const { severity, id, title, culprits } of document.findings)
     print(`  ${severity} ${id} [${culprits.map(({ level }) => level)}]: ${title}`);
 }

@@ -48,7 +48,7 @@ async function diagnose(nodes: readonly FakeAisbf[], file: object) {
   const run = () => runAndReplay({ cluster, checks: CHECKS, allow: ['spends'] });
   // A run on an overloaded machine discounts its time-outs, so it proves nothing about them and is repeated.
   const { document, view } = await repeatIfBusy(run, (result) => result.document.exitCode === 2 && wasTooBusy(result));
-  const resultsOf = (check: string) => view.cells.filter(({ cell }) => cell.check === check).map(({ verdict }) => verdict.status);
+  const resultsOf = (check: string) => view.cases.filter(({ test }) => test.check === check).map(({ result }) => result.status);
   return {
     ...document,
     view,

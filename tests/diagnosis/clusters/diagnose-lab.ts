@@ -10,7 +10,7 @@ import { repeatIfBusy } from '../../support/repeat-if-busy.js';
 
 /** Returns true if the run was starved of CPU. Such a run reports that and names no suspect, so a test cannot use it. */
 export const wasTooBusy = ({ view }: RunChecksResult): boolean =>
-  view.cells.some(({ verdict }) => verdict.code === 'observer-failed' && verdict.data['because'] === 'busy');
+  view.cases.some(({ result }) => result.code === 'observer-failed' && result.data['because'] === 'busy');
 
 /** Runs checks, and repeats the run if this machine was too busy. It asserts that the record gives the same results as the run. */
 export const runUntilNotBusy = (options: RunChecksOptions): Promise<RunChecksResult> =>

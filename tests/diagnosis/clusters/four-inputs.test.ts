@@ -39,7 +39,7 @@ describe('a cluster file of nodes, one user and three routes', () => {
     const file = join(folder, 'cluster.yaml');
     await writeFile(file, observedBriefly(clusterFile(lab, user, more)));
     const { document, view } = await runAndReplay({ cluster: file, env: lab.env, allow: ['spends'] });
-    const matrix = view.cells.filter(({ cell }) => cell.check === 'route-matrix');
+    const matrix = view.cases.filter(({ test }) => test.check === 'route-matrix');
     return {
       document,
       matrix,
@@ -50,7 +50,7 @@ describe('a cluster file of nodes, one user and three routes', () => {
 
   it("runs the route matrix on every node, below the user's own path", async () => {
     const { document, matrix, requests, report } = await diagnose();
-    expect(matrix.map(({ cell, verdict }) => `${cell.node} ${cell.route} ${verdict.status}`).toSorted()).toEqual(
+    expect(matrix.map(({ test, result }) => `${test.node} ${test.route} ${result.status}`).toSorted()).toEqual(
       lab.nodes.flatMap(({ spec }) => ROUTES.map((route) => `${spec.id} ${route} pass`)).toSorted(),
     );
     const paths = requests.map(({ question: request }) => (request.kind === 'http' ? request.path : ''));
@@ -74,17 +74,17 @@ describe('a cluster file of nodes, one user and three routes', () => {
   it('a failing provider stops its route on all nodes after one request, and no node is suspected', async () => {
     await withFault(lab, 'provider-down', async () => {
       const { document, matrix, requests } = await diagnose();
-      const failed = matrix.filter(({ verdict }) => verdict.status === 'fail');
+      const failed = matrix.filter(({ result }) => result.status === 'fail');
       expect(failed.length).toBeGreaterThan(0);
-      for (const { cell } of failed) {
-        const others = matrix.filter((one) => one.cell.route === cell.route && one.cell.node !== cell.node);
-        expect(others.map(({ verdict }) => [verdict.status, verdict.data['because']])).toEqual([
+      for (const { test } of failed) {
+        const others = matrix.filter((one) => one.test.route === test.route && one.test.node !== test.node);
+        expect(others.map(({ result }) => [result.status, result.data['because']])).toEqual([
           ['not-evaluated', 'would-trip-cooldown'],
           ['not-evaluated', 'would-trip-cooldown'],
         ]);
         const sent = requests.filter(
           ({ question: request, outcome }) =>
-            request.kind === 'http' && request.chat?.sentinel?.endsWith(cell.route ?? '') && outcome.kind !== 'withheld',
+            request.kind === 'http' && request.chat?.sentinel?.endsWith(test.route ?? '') && outcome.kind !== 'withheld',
         );
         expect(sent).toHaveLength(1);
       }
@@ -108,14 +108,14 @@ describe('a cluster file of nodes, one user and three routes', () => {
 
   it('reports that a plain user lacks the role admin, and reports no route as missing', async () => {
     const { document, matrix } = await diagnose('alice');
-    expect(new Set(matrix.map(({ verdict }) => `${verdict.status} ${verdict.code}`))).toEqual(new Set(['fail role-missing']));
+    expect(new Set(matrix.map(({ result }) => `${result.status} ${result.code}`))).toEqual(new Set(['fail role-missing']));
     expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'route-needs-admin' }] });
   });
 
   it('reports the missing role through the balancer too, and no route as missing', async () => {
     const { document, matrix } = await diagnose('alice', `entry: { url: "${lab.balancer.url}" }`);
-    const through = matrix.filter(({ cell }) => cell.node === undefined);
-    expect(through.map(({ verdict }) => `${verdict.status} ${verdict.code}`)).toEqual(ROUTES.map(() => 'fail role-missing'));
+    const through = matrix.filter(({ test }) => test.node === undefined);
+    expect(through.map(({ result }) => `${result.status} ${result.code}`)).toEqual(ROUTES.map(() => 'fail role-missing'));
     expect(document.findings).toMatchObject([{ id: 'route-needs-admin' }]);
   });
 });

@@ -57,7 +57,7 @@ it('passes if convergence.withinSeconds is above the lag', async () => {
   const { document, view } = await runWith({ lagSeconds: 6, keys });
   expect(document).toMatchObject({ exitCode: 0, findings: [] });
   // A late usage row may be that of another chat, but a log row has a mark.
-  expect(view.cells.flatMap(({ verdict }) => verdict.data['rung'] ?? [])).toEqual(['visit', 'visit']);
+  expect(view.cases.flatMap(({ result }) => result.data['rung'] ?? [])).toEqual(['visit', 'visit']);
 });
 
 it('has no result for usage rows and log rows, if the account may not read the status', async () => {

@@ -58,6 +58,6 @@ it('merged shards hold no password, name the node whose password differs, and fi
   const { view, document } = assess(await readRecord(join(workspace.folder, 'all.ndjson')), allChecks, { now: new Date() });
   expect(document.findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: ODD_NODE }]]);
   // An entry that only a scan found would have `predicted: false`.
-  const writes = view.cells.filter(({ cell }) => cell.check === 'shared-cache' && cell.part === 'write');
-  expect(writes.map(({ verdict }) => [verdict.status, verdict.data])).toEqual(Array(3).fill(['pass', { ttl: expect.any(Number) }]));
+  const writes = view.cases.filter(({ test }) => test.check === 'shared-cache' && test.part === 'write');
+  expect(writes.map(({ result }) => [result.status, result.data])).toEqual(Array(3).fill(['pass', { ttl: expect.any(Number) }]));
 });

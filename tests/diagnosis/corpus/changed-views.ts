@@ -23,38 +23,42 @@ export function renamed<T>(value: T, names: ReadonlyMap<string, string>): T {
   return JSON.parse(JSON.stringify(value).replace(pattern, (name) => names.get(name) ?? name));
 }
 
-function viewWith(view: RunView, cells: readonly JudgedCase[], observations: readonly Observation[]): RunView {
+function viewWith(view: RunView, cases: readonly JudgedCase[], observations: readonly Observation[]): RunView {
   const byKey = new Map(observations.map((observation) => [observation.question.key, observation]));
-  return { ...view, cells, record: { ...view.record, observations }, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
+  return {
+    ...view,
+    cases,
+    record: { ...view.record, observations },
+    responses: { get: (key) => byKey.get(key), all: () => byKey.values() },
+  };
 }
 
 /** Gives the nodes other names, and reverses their order in the cluster file and in each check. */
 export function withOtherNodes(view: RunView, names: ReadonlyMap<string, string>): RunView {
-  const checks = view.cells.map(({ cell }) => cell.check);
-  const rank = ({ cell }: JudgedCase): number => checks.indexOf(cell.check) * 1000 - nodesOf(view).indexOf(cell.node ?? '');
-  const cells = view.cells.map((testCase) => [rank(testCase), testCase] as const).toSorted(([a], [b]) => a - b);
+  const checks = view.cases.map(({ test }) => test.check);
+  const rank = ({ test }: JudgedCase): number => checks.indexOf(test.check) * 1000 - nodesOf(view).indexOf(test.node ?? '');
+  const cases = view.cases.map((testCase) => [rank(testCase), testCase] as const).toSorted(([a], [b]) => a - b);
   const cluster = { ...view.ctx.cluster, nodes: renamed(view.ctx.cluster.nodes.toReversed(), names) };
   const changed = viewWith(
     view,
     renamed(
-      cells.map(([, testCase]) => testCase),
+      cases.map(([, testCase]) => testCase),
       names,
     ),
-    renamed([...view.seen.all()], names),
+    renamed([...view.responses.all()], names),
   );
   return { ...changed, ctx: { ...view.ctx, cluster } };
 }
 
 /** Withholds the chats that passed on a node. */
 export function withoutPassingChats(view: RunView, node: string): RunView {
-  const isWithheld = ({ cell, verdict }: JudgedCase): boolean =>
-    cell.node === node && cell.route !== undefined && verdict.status === 'pass';
-  const keys = new Set(view.cells.filter(isWithheld).flatMap(({ verdict }) => verdict.evidence));
+  const isWithheld = ({ test, result }: JudgedCase): boolean => test.node === node && test.route !== undefined && result.status === 'pass';
+  const keys = new Set(view.cases.filter(isWithheld).flatMap(({ result }) => result.evidence));
   const skipped = { status: 'not-evaluated', code: 'withheld', data: { because: 'budget' } } as const;
   return viewWith(
     view,
-    view.cells.map((testCase) => (isWithheld(testCase) ? { ...testCase, verdict: { ...testCase.verdict, ...skipped } } : testCase)),
-    [...view.seen.all()].map((observation) =>
+    view.cases.map((testCase) => (isWithheld(testCase) ? { ...testCase, result: { ...testCase.result, ...skipped } } : testCase)),
+    [...view.responses.all()].map((observation) =>
       keys.has(observation.question.key) && observation.question.kind === 'http' && observation.question.chat !== undefined
         ? { ...observation, outcome: { kind: 'withheld', because: 'budget', detail: '' } }
         : observation,
@@ -67,16 +71,16 @@ export function withFaultOnBoth(view: RunView, faulty: string, twin: string): Ru
   const swap = new Map([[faulty, twin]]);
   const copies = new Map(
     renamed(
-      view.cells.filter(({ cell }) => cell.node === faulty),
+      view.cases.filter(({ test }) => test.node === faulty),
       swap,
     ).map((copy) => [copy.id, copy]),
   );
   const goesTo = (node: string) => (observation: Observation) =>
     observation.question.kind === 'http' && observation.question.to.kind === 'node' && observation.question.to.id === node;
-  const all = [...view.seen.all()];
+  const all = [...view.responses.all()];
   return viewWith(
     view,
-    view.cells.map((testCase) => copies.get(testCase.id) ?? testCase),
+    view.cases.map((testCase) => copies.get(testCase.id) ?? testCase),
     [...all.filter((observation) => !goesTo(twin)(observation)), ...renamed(all.filter(goesTo(faulty)), swap)],
   );
 }

@@ -12,8 +12,8 @@ test.each([
   ['counts if its check has no other failure', 'differs', [NO_MAJORITY, NO_MAJORITY, 'route-unknown']],
 ])('a comparison without a majority %s', (_name, omittedCode, codes) => {
   const assessment = assess(stored('a03-rotations-file-is-broken'), allChecks, { now: new Date() });
-  const cells = assessment.view.cells.filter(({ verdict }) => omittedCode === undefined || verdict.code !== omittedCode);
-  const { findings } = recordedResults({ ...assessment, view: { ...assessment.view, cells } }, []);
+  const cases = assessment.view.cases.filter(({ result }) => omittedCode === undefined || result.code !== omittedCode);
+  const { findings } = recordedResults({ ...assessment, view: { ...assessment.view, cases } }, []);
   const failures = findings.find(({ finding }) => finding.id === 'node-config-differs')?.failures;
   expect(failures?.map(({ code }) => code).toSorted()).toEqual(codes);
 });

@@ -66,7 +66,7 @@ describe.each(scenarios)('$title', (scenario) => {
 
   it('accounts for every test case that applies and did not pass', () => {
     const { view, explained } = run();
-    const left = view.cells.filter(({ id, verdict }) => !['pass', 'not-applicable'].includes(verdict.status) && !explained.has(id));
+    const left = view.cases.filter(({ id, result }) => !['pass', 'not-applicable'].includes(result.status) && !explained.has(id));
     expect(left.map(({ id }) => id)).toEqual(unexplained);
   });
 
@@ -77,7 +77,7 @@ describe.each(scenarios)('$title', (scenario) => {
       outside: { failed: -1 },
     };
     expect(outside.failed).toBe(0);
-    if (view.cells.some(isFailedCase)) expect(inside.failed).toBeGreaterThan(0);
+    if (view.cases.some(isFailedCase)) expect(inside.failed).toBeGreaterThan(0);
     expect(inside.failed).toBeLessThanOrEqual(inside.of);
   });
 
@@ -98,7 +98,7 @@ describe.each(scenarios)('$title', (scenario) => {
 it('the edited scenarios give the findings of their snapshot', async () => {
   const sections = ofEdits.map(({ title, run }) => {
     const { findings, causes } = run();
-    const lines = findings.flatMap((finding) => snapshotOf(finding, causes.find((cause) => cause.finding === finding)?.cells ?? []));
+    const lines = findings.flatMap((finding) => snapshotOf(finding, causes.find((cause) => cause.finding === finding)?.cases ?? []));
     return `#= ${title}\n${lines.join('\n')}\n`;
   });
   await expect(sections.join('\n')).toMatchFileSnapshot('../../../packages/aisbf-check/testing/stored/scenarios/findings.txt');

@@ -16,12 +16,12 @@ export function testCaseOf(
   of: number,
 ): JudgedCase {
   const served = node === undefined ? {} : { node };
-  const cell = { check: 'route-matrix', identity, route, entry, ...(entry === 'direct' ? served : {}) };
+  const test = { check: 'route-matrix', identity, route, entry, ...(entry === 'direct' ? served : {}) };
   return {
-    id: caseId({ ...cell, ...served }),
-    cell,
+    id: caseId({ ...test, ...served }),
+    test,
     factors: { identity, route, entry, candidates: providers, ...served },
-    verdict: failed > 0 ? fail('unexpected-status', 'the chat failed') : pass('the chat completed', []),
+    result: failed > 0 ? fail('unexpected-status', 'the chat failed') : pass('the chat completed', []),
     attempts: { failed, of },
   };
 }

@@ -27,7 +27,7 @@ const behindAutoselect = (shop: Rotation): Partial<Scenario> => ({
 
 const unsentTargets = ({ results }: Outcome) => [
   ...new Set(
-    results.filter(({ cell, verdict }) => cell.check === 'specs' && verdict.code === 'withheld').map(({ cell }) => cell.node ?? 'balancer'),
+    results.filter(({ test, result }) => test.check === 'specs' && result.code === 'withheld').map(({ test }) => test.node ?? 'balancer'),
   ),
 ];
 

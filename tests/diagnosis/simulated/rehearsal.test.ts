@@ -27,7 +27,7 @@ const nodesOf = (...args: Parameters<typeof chatsTo>) => uniq(chatsTo(...args).m
 const suspectsOf = ({ findings }: Outcome) => uniq(findings.flatMap(({ culprits }) => culprits.map(({ level }) => level))).toSorted();
 
 const statusesOf = ({ results }: Outcome, spec: string) =>
-  uniq(results.filter(({ cell }) => cell.part === spec).map(({ verdict }) => verdict.status));
+  uniq(results.filter(({ test }) => test.part === spec).map(({ result }) => result.status));
 
 const waiver = (finding: string, provider: string) => ({
   file: { waivers: [{ finding, culprits: [provider], reason: 'known', expires: '2099-01-01' }] },

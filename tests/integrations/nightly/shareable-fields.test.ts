@@ -18,12 +18,12 @@ test.each([1, 2, 4])('seed %i: a planted word reaches no report for a service, a
   const run = await runSpecs(specFile, (request) => respond(request) ?? completion({ content: 'ok' }), { allow: ['spends'] });
   const sent = run.received.map(({ body }) => String(body)).join();
   expect(sentSecrets.filter((secret) => !sent.includes(secret))).toEqual([]);
-  expect(around(SECRET, JSON.stringify([run.view.record, run.view.cells, run.document]))).toBeUndefined();
+  expect(around(SECRET, JSON.stringify([run.view.record, run.view.cases, run.document]))).toBeUndefined();
   expect(JSON.stringify(run.document)).toMatch(PRIVATE);
 
   const shareable = assessmentFor('service', run);
   const { view, document } = shareable;
-  expect(around(PRIVATE, JSON.stringify([view.record, view.ctx.cluster, view.cells, document]))).toBeUndefined();
+  expect(around(PRIVATE, JSON.stringify([view.record, view.ctx.cluster, view.cases, document]))).toBeUndefined();
   for (const format of reportFormats) {
     const report = await (await loadReporter(format)).render(shareable, { color: false, all: true });
     expect(around(PRIVATE, report), format).toBeUndefined();
@@ -72,7 +72,7 @@ test("a service gets no text that stands beside a node's fixed refusal", async (
   const refusal: Reply = { status: 403, json: { error: 'Invalid authentication token', detail: 'Erika' } };
   const run = await runSpecs(CHAT, ({ body }) => (body.includes('Erika') ? refusal : {}), { allow: ['spends'], nodeIds: ['n1'] });
   const { view, document } = assessmentFor('service', run);
-  expect(around(/Erika/, JSON.stringify([view.record, view.cells, document]))).toBeUndefined();
+  expect(around(/Erika/, JSON.stringify([view.record, view.cases, document]))).toBeUndefined();
   expect(document.specs?.[0]?.tests[0]?.reason).toMatch(/got 403: Invalid authentication token$/);
 });
 
@@ -129,6 +129,6 @@ test('the prompt of a route and its reply stay private too', async () => {
   const run = await runSpecs(CHAT, repliesWithName, options);
   expect(JSON.stringify(run.document)).toContain('Erika');
   const { view, document } = assessmentFor('service', run);
-  expect(around(/Erika/, JSON.stringify([view.record, view.ctx, view.cells, document]))).toBeUndefined();
+  expect(around(/Erika/, JSON.stringify([view.record, view.ctx, view.cases, document]))).toBeUndefined();
   expect(document.findings.map(({ title }) => title)).toEqual(run.document.findings.map(({ title }) => title));
 });

@@ -115,7 +115,7 @@ test('without the plugin a filter can hide a finding, so a test that was not sen
   const result = await runOnNodes(specs, onN2, { nodeIds: ['n1', 'n2'], allow: ['spends'] });
   const statesOfB = (showsEveryFinding: boolean) => {
     const outcomes = new CaseOutcomes(result, { withAllure: false, showsEveryFinding });
-    return result.view.cells.filter(({ cell }) => cell.part === 'spec-b').map(({ id }) => outcomes.outcomeOf(id).state);
+    return result.view.cases.filter(({ test }) => test.part === 'spec-b').map(({ id }) => outcomes.outcomeOf(id).state);
   };
   expect(statesOfB(false)).toEqual(['passed', 'broken']);
   expect(statesOfB(true)).toEqual(['passed', 'skipped']);

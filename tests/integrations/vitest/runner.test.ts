@@ -153,7 +153,7 @@ test('a failed route points at the cluster file', async () => {
 
 async function outcomesOf(specs: string, respond: Respond, clusterKeys = '') {
   const run = await assessSpecs(specs, respond, { nodeIds: ['n1'], clusterKeys });
-  const ids = run.view.cells.map(({ id }) => id);
+  const ids = run.view.cases.map(({ id }) => id);
   return { run, ids, id: ids[0] ?? expect.unreachable(), outcomes: new CaseOutcomes(run, { withAllure: false, withCodeFrame: true }) };
 }
 

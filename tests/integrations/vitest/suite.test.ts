@@ -93,7 +93,7 @@ test.each<SuiteOptions>([{ nodes: ['n1'] }, { nodes: ['n1'], checks: ['identitie
   '%j narrows the run',
   async (options) => {
     const { view, nodes } = await call('a', options);
-    expect(new Set(view.cells.map(({ cell }) => cell.node))).toEqual(new Set(['n1']));
+    expect(new Set(view.cases.map(({ test }) => test.node))).toEqual(new Set(['n1']));
     expect(nodes.map(({ id }) => id)).toEqual(['n1']);
   },
 );

@@ -25,10 +25,10 @@ function demand(view: RunView, target: BadTarget, chatsOnly: boolean): readonly 
   const { ended } = view.record;
   expect(ended?.problems ?? []).toEqual([]);
   expect(ended?.interrupted).toBeUndefined();
-  const met = view.cells
-    .map((cell) => ({ cell, questions: badEvidence(view, cell, chatsOnly) }))
+  const met = view.cases
+    .map((test) => ({ test, questions: badEvidence(view, test, chatsOnly) }))
     .filter(({ questions }) => questions.length > 0);
-  const passes = met.filter(({ cell }) => cell.verdict.status === 'pass').map(({ cell }) => `${cell.id}: ${cell.verdict.reason}`);
+  const passes = met.filter(({ test }) => test.result.status === 'pass').map(({ test }) => `${test.id}: ${test.result.reason}`);
   expect(passes).toEqual([]);
 
   // A response to HEAD lacks the malformed body.
@@ -41,13 +41,13 @@ function demand(view: RunView, target: BadTarget, chatsOnly: boolean): readonly 
   expect(target.met.some((name) => classes.has(name))).toBe(true);
   // On a busy machine any request may time out.
   expect([...target.met, ...BUSY]).toEqual(expect.arrayContaining([...classes]));
-  const reasons = met.map(({ cell }) => cell.verdict.reason).join('\n');
+  const reasons = met.map(({ test }) => test.result.reason).join('\n');
   if (!chatsOnly) expect(reasons).toMatch(target.says);
   // The record keeps no more of the body than its limit allows.
   for (const { outcome } of asked) {
     if (outcome.kind === 'answered' && outcome.answer.kind === 'http') expect(outcome.answer.body.length).toBeLessThanOrEqual(64 * 1024);
   }
-  return met.map(({ cell }) => ({ check: cell.cell.check, status: cell.verdict.status }));
+  return met.map(({ test }) => ({ check: test.test.check, status: test.result.status }));
 }
 
 /** Puts the target in the place of every node, balancer and neighbour. */

@@ -74,9 +74,9 @@ export async function runAgainst(cluster: Cluster): Promise<RunView> {
 }
 
 /** Returns the requests in a test case's evidence that went to the misbehaving target. */
-export function badEvidence(view: RunView, { verdict }: JudgedCase, chatsOnly: boolean): readonly (HttpRequest | TlsRequest)[] {
-  return verdict.evidence.flatMap((key): readonly (HttpRequest | TlsRequest)[] => {
-    const request = view.seen.get(key)?.question;
+export function badEvidence(view: RunView, { result }: JudgedCase, chatsOnly: boolean): readonly (HttpRequest | TlsRequest)[] {
+  return result.evidence.flatMap((key): readonly (HttpRequest | TlsRequest)[] => {
+    const request = view.responses.get(key)?.question;
     if (request?.kind === 'tls') return chatsOnly ? [] : [request];
     return request?.kind === 'http' && (!chatsOnly || request.method === 'POST') ? [request] : [];
   });

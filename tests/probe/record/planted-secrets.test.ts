@@ -120,14 +120,14 @@ test('no output repeats a secret that nodes return, in a run or from an earlier 
   const record = join(workspace.folder, 'run.ndjson');
   const result = await runChecks({ cluster, checks: [...allChecks, everyPath], record });
 
-  expect(JSON.stringify(result.view.cells.map(({ verdict }) => verdict))).toContain('[redacted:');
+  expect(JSON.stringify(result.view.cases.map(({ result }) => result))).toContain('[redacted:');
   expect([...sent.values()].some(({ body }) => body.startsWith('data: ') && body.includes(PLANTED))).toBe(true);
   for (const format of reportFormats) {
     const report = await (await loadReporter(format)).render(result, { color: false, all: true });
     expect(linesWithSecrets(report), format).toEqual([]);
   }
   const allureInput = { ...result, checks: allChecks, record };
-  const allure = result.view.cells.map((judged) => [allureCase(judged, allureInput), allureAttachments(judged, allureInput)]);
+  const allure = result.view.cases.map((judged) => [allureCase(judged, allureInput), allureAttachments(judged, allureInput)]);
   expect(linesWithSecrets(JSON.stringify(allure))).toEqual([]);
 
   await using earlier = await aWorkspace(inChildProcess);

@@ -78,10 +78,8 @@ test.each<[string, Model, string[]]>([
         : { json: { status: 'ok', providers: { beta: { endpoint: null, type: 'openai' } } } },
     { allow: ['spends'], nodeIds: ['n1'] },
   );
-  expect(view.cells).toHaveLength(7);
-  const notPassed = view.cells
-    .filter(({ verdict }) => verdict.status !== 'pass')
-    .map(({ cell, verdict }) => `${verdict.status} ${cell.part}`);
+  expect(view.cases).toHaveLength(7);
+  const notPassed = view.cases.filter(({ result }) => result.status !== 'pass').map(({ test, result }) => `${result.status} ${test.part}`);
   expect(notPassed).toEqual(failing.map((name) => `fail beta/m: ${name}`));
   expect(exitCode).toBe(failing.length === 0 ? 0 : 1);
 });

@@ -31,7 +31,7 @@ test.each([
   const requestOfRun = received.splice(0).filter(({ node, url }) => node === 'balancer' && url === '/version');
   expect(requestOfRun.map(declaredIn)[0]).toEqual(sent);
 
-  const failed = view.cells.find(({ cell }) => cell.entry === 'balancer') ?? expect.fail('no test of the balancer');
+  const failed = view.cases.find(({ test }) => test.entry === 'balancer') ?? expect.fail('no test of the balancer');
   await execa('sh', ['-c', `${repeatCommand(failed, view)}\n${balancerLoopCommand(view, 1)}`], { env });
   expect(received.map(declaredIn)).toEqual([sent, DECLARED]);
 });

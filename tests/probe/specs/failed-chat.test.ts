@@ -12,7 +12,7 @@ test('the report shows a shortened reply and every missed expectation, and no ot
     /also +expected guest .*"Erika"\n +reply +{"guest":"Erika"[^}]*…/,
   );
   const { view, document } = assessmentFor('service', run);
-  expect(JSON.stringify([view.cells, document, run.document.findings])).not.toContain('Erika');
+  expect(JSON.stringify([view.cases, document, run.document.findings])).not.toContain('Erika');
 });
 
 test('the page lists no spec under a finding that only kept it from being sent', async () => {

@@ -124,7 +124,7 @@ describe.each([true, false])('with quick: %s, the specs of a provider', (quick) 
     const prompts = chats.filter((chat) => !chat.isBuiltIn && !isToMember(chat)).map(({ prompt }) => prompt);
     const counts = { routed: 3, streamed: 3, steps: 3, equal: 3, long: 1 };
     expect(prompts.slice(0, 13)).toEqual(Object.entries(counts).flatMap(([name, count]) => Array(count).fill(name)));
-    expect(view.cells.filter(({ cell, verdict }) => cell.part !== 'long' && verdict.status !== 'pass')).toEqual([]);
+    expect(view.cases.filter(({ test, result }) => test.part !== 'long' && result.status !== 'pass')).toEqual([]);
   });
 });
 
@@ -136,7 +136,7 @@ describe('a declared stream', () => {
     expect({ exitCode, results: results.map(({ status }) => status) }).toEqual({ exitCode: 0, results: Array(3).fill('pass') });
     const { probes: _, ...started } = view.record.started;
     const older = judgeRecord({ ...view.record, started }, [specs], contractOf);
-    expect(older.cells.map(({ verdict }) => verdict.data['because'])).toEqual(Array(3).fill('stream-may-harm'));
+    expect(older.cases.map(({ result }) => result.data['because'])).toEqual(Array(3).fill('stream-may-harm'));
   });
 
   test.each(['rotation:local', 'rotation:equal', 'beta/m'])('is held back if %s would send it to Ollama first', async (model) => {

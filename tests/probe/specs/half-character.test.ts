@@ -23,7 +23,7 @@ const nodeWith =
 async function run(step: object, options: Parameters<typeof runSpecs>[2] = {}, providerType = 'kilo') {
   const file = JSON.stringify([{ name: 'ticket', as: 'ops', ...step }, OTHER_SPEC]);
   const result = await runSpecs(file, nodeWith(providerType), { allow: ['spends'], ...options });
-  const statusesOf = (name: string) => result.view.cells.filter(({ cell }) => cell.part === name).map(({ verdict }) => verdict.status);
+  const statusesOf = (name: string) => result.view.cases.filter(({ test }) => test.part === name).map(({ result }) => result.status);
   return { ...result, statusesOf, wasSent: result.received.some(({ body }) => body.includes('my bike')) };
 }
 

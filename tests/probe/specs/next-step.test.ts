@@ -6,7 +6,7 @@ const demandsToken: Respond = ({ url }) =>
   url === '/' ? {} : { status: 401, json: { error: 'Missing or invalid Authorization header.' } };
 
 function messageInVitest(run: Awaited<ReturnType<typeof runSpecs>>): string {
-  const [first = expect.fail('no test')] = run.view.cells;
+  const [first = expect.fail('no test')] = run.view.cases;
   return new CaseOutcomes(run, { withAllure: false }).outcomeOf(first.id).message;
 }
 

@@ -14,7 +14,7 @@ test('two runs with one seed, and each paste of the printed command, send the pr
   const spec = `- { name: s, as: ops, chat: { model: alpha/m, prompt: "It's me." }, expect: { content: hello } }`;
   const run = () => runSpecs(spec, () => completion({ content: 'no' }), OPTIONS);
   const [first, { received, view }] = await Promise.all([run(), run()]);
-  const [failure] = view.cells.map((judged) => caseFailure(judged, view));
+  const [failure] = view.cases.map((judged) => caseFailure(judged, view));
   for (const shell of SHELLS) await execa(shell, ['-c', failure?.command ?? '']);
   const prompts = promptsOf([...first.received, ...received]);
   expect(new Set(prompts).size).toBe(4);
@@ -49,7 +49,7 @@ test.each([
     () => ({ json: { v: text } }),
     OPTIONS,
   );
-  for (const shell of SHELLS) await execa(shell, ['-c', view.cells.map((judged) => repeatCommand(judged, view)).join()]);
+  for (const shell of SHELLS) await execa(shell, ['-c', view.cases.map((judged) => repeatCommand(judged, view)).join()]);
   const posts = received.slice(1).map((request) => [request.url, read(String(request.body))]);
   expect(posts).toEqual(Array(3).fill(['/a/b/c?filter[id]={1,2}', text]));
 });

@@ -31,9 +31,9 @@ test.each([
   const respond: Respond = file.includes('$&') ? () => ({ status: 400 }) : echo;
   const { received, view, document } = await runSpecs(file, respond, { nodeIds: ['n1'] });
   expect(received.map(({ url, body, headers }) => `${url} ${body} ${headers['x-secret']}`).join()).toContain(sent);
-  expect(JSON.stringify([view.record, view.cells, document])).not.toMatch(/madeup|token-of-/);
+  expect(JSON.stringify([view.record, view.cases, document])).not.toMatch(/madeup|token-of-/);
   const rerun = expect.stringMatching(/^aisbf-check diagnose --spec refund /);
-  expect([document.findings[0]?.next, ...view.cells.map((one) => repeatCommand(one, view))]).toEqual([rerun, rerun]);
+  expect([document.findings[0]?.next, ...view.cases.map((one) => repeatCommand(one, view))]).toEqual([rerun, rerun]);
 });
 
 /** Returns the record of a run, in which each marker was replaced. */
@@ -46,7 +46,7 @@ async function editedRecord(replacement: string, options: Parameters<typeof runS
 test('the record of an earlier version loses its keys when it is read, and keeps its results', async () => {
   const record = await editedRecord(KEY);
   expect(JSON.stringify(record)).not.toContain(KEY);
-  expect(assess(record, allChecks, { now }).view.cells.map(({ verdict }) => verdict.status)).toEqual(['pass', 'pass', 'pass']);
+  expect(assess(record, allChecks, { now }).view.cases.map(({ result }) => result.status)).toEqual(['pass', 'pass', 'pass']);
 });
 
 test('shards can be merged although each has its own digest of a key', async () => {

@@ -120,8 +120,8 @@ test.each([
   [61_000, 0],
 ])('after a wait of %i ms, %i tests are repeated', async (latencyMs, count) => {
   const { view } = await runSpecs(chat(), wrongOnN2, { allow, disambiguate: false });
-  const cells = view.cells.map((one) => ({ ...one, verdict: { ...one.verdict, data: { ...one.verdict.data, latencyMs } } }));
-  expect(casesToRepeat({ ...view, cells }, [], { maxRequests: 48, allow: [] }).cells).toHaveLength(count);
+  const cases = view.cases.map((one) => ({ ...one, result: { ...one.result, data: { ...one.result.data, latencyMs } } }));
+  expect(casesToRepeat({ ...view, cases }, [], { maxRequests: 48, allow: [] }).cells).toHaveLength(count);
 });
 
 test('a route whose member failed is not repeated on any node', async () => {

@@ -31,7 +31,7 @@ test.each([
 ])('%s is sent with its content type, and the printed curl sends the same', async (body, type) => {
   const spec = `- { name: post, on: [n1], request: POST /a/b/c, effect: read, ${body} }`;
   const { received, view } = await runSpecs(spec, () => ({}));
-  await execa('sh', ['-c', view.cells.map((judged) => repeatCommand(judged, view)).join()]);
+  await execa('sh', ['-c', view.cases.map((judged) => repeatCommand(judged, view)).join()]);
   const [sent, repeated] = received.map(({ headers, body: bytes }) => ({ type: headers['content-type'] ?? '', bytes }));
   expect(sent?.type).toContain(type);
   const read = async (request: typeof sent) => {
@@ -98,7 +98,7 @@ test.each(['a-long-session/value', 'k9z'])('the secret capture %s is sent on, an
   );
   expect(received[1]).toMatchObject({ url: `/next/${encodeURIComponent(value)}`, headers: { authorization: `Bearer ${value}` } });
   expect(document.exitCode).toBe(1);
-  const outputs = JSON.stringify([document, view.record, view.cells]);
+  const outputs = JSON.stringify([document, view.record, view.cases]);
   expect([value, encodeURIComponent(value)].filter((form) => outputs.includes(form))).toEqual([]);
 });
 

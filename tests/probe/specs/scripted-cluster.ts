@@ -112,5 +112,5 @@ export async function runSpecs(specFile: string, respond: Respond, options: Clus
     title,
     suspects: culprits.map(({ level }) => level),
   }));
-  return { ...result, received, findings, exitCode: document.exitCode, results: view.cells.map(({ verdict }) => verdict) };
+  return { ...result, received, findings, exitCode: document.exitCode, results: view.cases.map(({ result }) => result) };
 }

@@ -9,7 +9,7 @@ const toolCall = (args: string) => ({ tool_calls: [{ index: 0, type: 'function',
 
 async function run(specFile: string, respond: Respond) {
   const result = await runSpecs(specFile, respond, { nodeIds: ['n1'], allow: ['spends'] });
-  return { ...result, outputs: JSON.stringify([result.document, result.view.record, result.view.cells]) };
+  return { ...result, outputs: JSON.stringify([result.document, result.view.record, result.view.cases]) };
 }
 
 test.each([

@@ -41,7 +41,7 @@ test('routes and consistency items are listed as specs, keep their test ids, and
 
 test('selecting a short form by name runs only its tests', async () => {
   const { view, document } = await runSpecs(SPEC, respond, { clusterKeys, specs: ['consistency region'], checks: undefined });
-  expect(view.cells.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3'].map((node) => `consistency/${node}/-/-/-/region`));
+  expect(view.cases.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3'].map((node) => `consistency/${node}/-/-/-/region`));
   expect(document.specs?.map(({ name }) => name)).toEqual(['consistency region']);
 });
 

@@ -21,7 +21,7 @@ async function gate(specFile: string, upstreams: readonly string[], quick: boole
   return {
     exitCode,
     findings: findings.map(({ severity, title }) => `${severity}: ${title}`),
-    isSampled: view.cells.some(({ cell }) => cell.check === balancerParity.id),
+    isSampled: view.cases.some(({ test }) => test.check === balancerParity.id),
   };
 }
 

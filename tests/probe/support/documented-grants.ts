@@ -63,9 +63,9 @@ export async function expectEnough(lab: Lab): Promise<void> {
   const { document, view } = await diagnoseByThem(lab);
   expect(document.findings.map(({ title, evidence }) => [title, evidence.facts])).toEqual([]);
   expect(document.checks.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'not-applicable')).toEqual([]);
-  const rungs = view.cells
-    .filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined)
-    .map(({ verdict }) => verdict.data['rung']);
+  const rungs = view.cases
+    .filter(({ test }) => test.check === 'shared-database' && test.node !== undefined)
+    .map(({ result }) => result.data['rung']);
   expect(new Set(rungs)).toEqual(new Set(['mutates']));
   expect(document.exitCode).toBe(0);
 }

@@ -14,7 +14,7 @@ function replayEarlyFindings(view: RunView) {
   const reader = new EarlyFindings(allChecks, { now: new Date(view.record.started.at), onFinding }, () => 0);
   for (const moment of view.record.merged === undefined ? momentsOf(view, allChecks) : []) {
     atMs = moment.atMs;
-    if (reader.isDue(moment.verdicts, atMs, moment.isIdle, moment.waiting)) reader.read(moment);
+    if (reader.isDue(moment.results, atMs, moment.isIdle, moment.waiting)) reader.read(moment);
   }
   return reported;
 }

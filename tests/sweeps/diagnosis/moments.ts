@@ -32,11 +32,7 @@ const isSingle = ({ question, outcome }: Observation): boolean =>
 const POLL_INTERVAL_MS = 500;
 
 /** Yields the quiet moments between the first `count` responses and the next one. */
-function* quietAfter(
-  observations: readonly Observation[],
-  count: number,
-  ledgers: Ledgers,
-): Generator<Omit<Moment, 'record' | 'verdicts'>> {
+function* quietAfter(observations: readonly Observation[], count: number, ledgers: Ledgers): Generator<Omit<Moment, 'record' | 'results'>> {
   const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
   if (last === undefined || next === undefined || last.round === 0) return;
   // The time at which the run resumed includes the duration of the interim diagnosis.
@@ -67,9 +63,9 @@ function cutAt({ repeated: _, ended, ...record }: RunRecord, count: number, atMs
 export function* momentsOf({ record, ctx: finalContext }: RunView, checks: readonly Check[]): Generator<Moment> {
   // Checks cache shared work by context. A copy keeps the results of the complete run out of the replay.
   const ctx = { ...finalContext };
-  const verdicts = new Map<CaseId, TestResult>();
+  const results = new Map<CaseId, TestResult>();
   function* judge(check: Check, testCase: TestCase): Judging<void> {
-    verdicts.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
+    results.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
   }
   const drive = new CheckDriver();
   for (const testCase of record.planned?.cells ?? []) {
@@ -100,7 +96,7 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSentPlaceholder(request));
     // Only retries of failed tests follow, and the run makes no interim diagnosis during them.
-    if (verdicts.size === record.planned?.cells.length) return;
-    for (const moment of quiet) yield { ...moment, record: cutAt(record, index + 1, moment.atMs), verdicts };
+    if (results.size === record.planned?.cells.length) return;
+    for (const moment of quiet) yield { ...moment, record: cutAt(record, index + 1, moment.atMs), results };
   }
 }

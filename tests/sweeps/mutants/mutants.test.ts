@@ -97,7 +97,7 @@ test('no mutant of a recipe or an example passes without a warning', async () =>
     .map((line) => JSON.parse(line));
   const view = judgeRecord(recordOf(events), allChecks, contractOf);
   // On 2 nodes each step has one target, so the evidence of a test lists one request for each step.
-  const keyOf = (name: string, step: number) => view.cells.find(({ cell }) => cell.part === name)?.verdict.evidence[step];
+  const keyOf = (name: string, step: number) => view.cases.find(({ test }) => test.part === name)?.result.evidence[step];
   const asserted = (view.ctx.cluster.specs ?? []).map((spec) =>
     assertedValues(spec).map(({ step, expected }) => ({ name: spec.name, key: keyOf(spec.name, step), expected })),
   );

@@ -55,7 +55,7 @@ export function injectFault(lab: Lab, name: string) {
 
 const summarize = ({ view, document }: RunChecksResult) => ({
   exitCode: document.exitCode,
-  failedSpecs: specResultsOf(view.cells).filter(({ status }) => status !== 'pass'),
+  failedSpecs: specResultsOf(view.cases).filter(({ status }) => status !== 'pass'),
   findings: sortBy(document.findings.map(toScenarioFinding), ['id']),
 });
 

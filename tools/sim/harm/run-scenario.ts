@@ -65,7 +65,7 @@ export async function runScenario(scenario: Scenario): Promise<Outcome> {
     exitCode: document.exitCode,
     findings: document.findings,
     document,
-    results: view.cells,
+    results: view.cases,
     record: view.record,
     seconds: (endMs - GATE_START_MS) / 1000,
     plannedChats: planDocument(cluster, selected).usual.completions,

@@ -17,9 +17,9 @@ import { sharedCache } from './verify/shared-cache/check.js';
 const recorded = allChecks.filter(isRecorded);
 
 /** Chats that a provider has to complete: a prompt that is repeated is served from the cache. */
-const completionsIn = ({ seen }: Rerun): number =>
+const completionsIn = ({ responses }: Rerun): number =>
   new Set(
-    [...seen.all()].flatMap(({ question }) =>
+    [...responses.all()].flatMap(({ question }) =>
       question.kind === 'http' && question.chat !== undefined ? [JSON.stringify(question.body)] : [],
     ),
   ).size;
@@ -34,7 +34,7 @@ describe('a healthy cluster', () => {
 
   test('has a response to every request that the checks send today', () => {
     const stored = new Set(healthy().observations.map(({ question }) => question.key));
-    const missing = [...rerun().seen.all()].map(({ question }) => question.key).filter((key) => !stored.has(key));
+    const missing = [...rerun().responses.all()].map(({ question }) => question.key).filter((key) => !stored.has(key));
     expect(missing, 'Please follow "Change a probe" in docs/internals/extending.md').toEqual([]);
   });
 

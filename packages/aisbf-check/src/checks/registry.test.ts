@@ -74,12 +74,12 @@ describe.each(allChecks)('$id', (check) => {
       const servedBy = httpOf(one)?.servedBy;
       return answered(200, body, servedBy && { servedBy });
     });
-    const { results, seen } = rerun({ checks: [check], cluster, edits: [...edits, garbage, nothingShown] });
+    const { results, responses } = rerun({ checks: [check], cluster, edits: [...edits, garbage, nothingShown] });
     // A pass may rest on the cluster file, the stores and certificates, and a balancer's reach on its header alone.
     const passes = [...results].filter(([id, { status, evidence }]) => {
       if (status !== 'pass' || id.endsWith('/balancer/reach')) return false;
       const isOfNode = id.split('/')[1] !== '-';
-      return (isOfNode && evidence.length === 0) || !evidence.every((key) => isPastNodes(seen.get(key)?.question));
+      return (isOfNode && evidence.length === 0) || !evidence.every((key) => isPastNodes(responses.get(key)?.question));
     });
     expect(passes.map(([id]) => id)).toEqual([]);
   });

@@ -30,13 +30,13 @@ export interface RepeatLimits {
   readonly allow: readonly Allowance[];
 }
 
-function isQuick({ seen }: RunView, { verdict }: JudgedCase): boolean {
-  return verdict.evidence.every((key) => (seen.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
+function isQuick({ responses }: RunView, { result }: JudgedCase): boolean {
+  return result.evidence.every((key) => (responses.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
 }
 
 /** True if an earlier repeat of the test case gave no result. That happens if a request was not sent or cannot be repeated. */
 function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, attempts }: JudgedCase): boolean {
-  const startedRepeats = repeated.filter(({ cells }) => cells.includes(id)).length;
+  const startedRepeats = repeated.filter(({ cells: cases }) => cases.includes(id)).length;
   // `attempts.of` counts all results of the test case, including the first.
   const repeatsWithResult = (attempts?.of ?? 1) - 1;
   return startedRepeats > repeatsWithResult;
@@ -53,24 +53,24 @@ function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxReque
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];
   const failedProviders = new Set(
-    view.cells.filter((testCase) => isFailedCase(testCase) && isProviderCode(testCase.verdict.code)).flatMap(providersOf),
+    view.cases.filter((testCase) => isFailedCase(testCase) && isProviderCode(testCase.result.code)).flatMap(providersOf),
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
   const requestCountOf = (testCase: JudgedCase): number | undefined => {
-    const check = checksById.get(testCase.cell.check);
+    const check = checksById.get(testCase.test.check);
     // `needs` lists alternative sets of side effects. One fully allowed set is enough.
     const isAllowed = check?.needs(view.ctx).some((effects) => effects.every((effect) => effect === 'read' || allow.includes(effect)));
     if (check === undefined || !isAllowed) return undefined;
     if (!isQuick(view, testCase) || hadRepeatWithoutResult(view, testCase)) return undefined;
-    const { requests, completions } = check.worstCase(testCase.cell, view.ctx);
+    const { requests, completions } = check.worstCase(testCase.test, view.ctx);
     // Chats need the permission `spends`. A provider that has failed gets no more chats, because the nodes might then suspend it.
     const mayChat = allow.includes('spends') && !providersOf(testCase).some((provider) => failedProviders.has(provider));
     return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
   const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));
-  const candidates = samples.flatMap(({ cell, observation }) => {
-    const requestCount = requestCountOf(cell);
-    return requestCount === undefined || requestCount > maxRequests ? [] : [{ id: cell.id, requestCount, observation }];
+  const candidates = samples.flatMap(({ test, observation }) => {
+    const requestCount = requestCountOf(test);
+    return requestCount === undefined || requestCount > maxRequests ? [] : [{ id: test.id, requestCount, observation }];
   });
   const informativeIndexes = informativeRequests(
     samples.map(({ observation }) => observation),
@@ -79,7 +79,7 @@ function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxReque
   );
   const informativeCandidates = informativeIndexes.map((index) => candidates[index]).filter((candidate) => candidate !== undefined);
   const chosen = new Set<CaseId>();
-  const isLargeRun = view.cells.length > LARGE_RUN_CASES;
+  const isLargeRun = view.cases.length > LARGE_RUN_CASES;
   let remainingRequests = isLargeRun ? maxRequests : Math.min(MAX_BATCH_REQUESTS, maxRequests);
   for (const { id, requestCount } of informativeCandidates) {
     if (chosen.has(id) || requestCount > remainingRequests) continue;

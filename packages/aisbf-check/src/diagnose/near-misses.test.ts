@@ -124,12 +124,12 @@ describe('a node that fails intermittently', () => {
     const { view, findings } = diagnosedRerun({ checks, edits });
     expect(named(findings)).toEqual(['node-drops-connections: node aisbf-3']);
     const { inside, outside } = findings[0]?.evidence ?? {};
-    expect(inside?.failed).toBe(view.cells.filter(({ verdict }) => verdict.code === 'no-answer').length);
+    expect(inside?.failed).toBe(view.cases.filter(({ result }) => result.code === 'no-answer').length);
     expect(inside?.of).toBeGreaterThan(2 * (inside?.failed ?? 0));
     // Chats through the balancer count for the node that served them.
-    const others = view.cells.filter(
-      ({ cell, verdict }) =>
-        findings[0]?.checks.includes(cell.check) && ['aisbf-1', 'aisbf-2'].includes(cell.node ?? String(verdict.data['servedNode'])),
+    const others = view.cases.filter(
+      ({ test, result }) =>
+        findings[0]?.checks.includes(test.check) && ['aisbf-1', 'aisbf-2'].includes(test.node ?? String(result.data['servedNode'])),
     );
     expect(outside).toMatchObject({ failed: 0, of: others.length });
   });

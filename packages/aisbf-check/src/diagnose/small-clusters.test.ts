@@ -79,7 +79,7 @@ describe('without a header that names the upstream', () => {
       edits: [unnamed],
     });
   const failsThroughBalancer = ({ view }: Diagnosed): boolean =>
-    view.cells.some(({ cell, verdict }) => cell.entry === 'balancer' && verdict.status === 'fail');
+    view.cases.some(({ test, result }) => test.entry === 'balancer' && result.status === 'fail');
 
   it('attributes failures through the balancer to a node that is down, if their share fits', () => {
     const run = withoutHeader('node-down@aisbf-2');
@@ -136,7 +136,7 @@ describe('a rotation whose members nobody could list', () => {
         exhausted('aisbf-2', 0, 'failed. Details:\n• beta: Rate limited (cooldown: 299s remaining, failures: 4)'),
       ],
     });
-    expect(run.view.cells.map(({ verdict }) => verdict.code)).toContain('all-providers-failed');
+    expect(run.view.cases.map(({ result }) => result.code)).toContain('all-providers-failed');
     expect(brief(run)).toEqual([{ id: 'provider-rate-limits', culprits: ['beta'], attribution: 'attributed' }]);
   });
 });
@@ -195,7 +195,7 @@ describe('partly rejected credentials', () => {
 describe('a record', () => {
   it('without test cases gives no finding', () => {
     const { view, findings } = diagnosedWith({ checks: [] });
-    expect(view.cells).toEqual([]);
+    expect(view.cases).toEqual([]);
     expect(findings).toEqual([]);
   });
 });

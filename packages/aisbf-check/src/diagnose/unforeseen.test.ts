@@ -46,7 +46,7 @@ describe('without a rule for the fault', () => {
 
   it('a single failure blames the pair too, because a node retries before it reports one', () => {
     const once = viewOf('node-cannot-reach-provider@aisbf-3-gamma');
-    expect(once.cells.filter(({ verdict }) => verdict.status === 'fail')).toHaveLength(1);
+    expect(once.cases.filter(({ result }) => result.status === 'fail')).toHaveLength(1);
     expect(suspects([], once)).toEqual([namedIn('node-cannot-reach-provider@aisbf-3-gamma', 'node aisbf-3,provider gamma')]);
   });
 

@@ -85,7 +85,7 @@ describe('the link from a node to the database', () => {
 
   it('is blamed if the first look-ups time out, and later ones end in an error', () => {
     const { view } = diagnosed(stored('node-cut-from-mysql@aisbf-3'));
-    expect(view.cells.some(({ cell, verdict }) => cell.check === 'identities' && verdict.code === 'no-answer')).toBe(true);
+    expect(view.cases.some(({ test, result }) => test.check === 'identities' && result.code === 'no-answer')).toBe(true);
     expect(claimed(rule, view)).toEqual(['node-cannot-reach-database']);
   });
 

@@ -20,9 +20,9 @@ let sentCount = 0;
 function sent(target: string, request: Partial<HttpRequest>, outcome: Outcome, status?: TestResult['status']): Exchange {
   const key = `request ${sentCount++}`;
   const question = httpRequest(target, { key, ...(target === 'balancer' && { to: { kind: 'balancer' } }), ...request });
-  const cell = request.step === undefined ? { check: 'built-in', part: key } : { check: 'specs', node: target, part: 'lookup' };
+  const test = request.step === undefined ? { check: 'built-in', part: key } : { check: 'specs', node: target, part: 'lookup' };
   const factors = target === 'balancer' ? ({ entry: 'balancer' } as const) : { node: target };
-  return { observation: { ...observed(question), outcome }, test: status && { ...judged(cell, status, '', [key]), factors } };
+  return { observation: { ...observed(question), outcome }, test: status && { ...judged(test, status, '', [key]), factors } };
 }
 
 function linesOf(exchanges: readonly Exchange[]): readonly string[] {
@@ -31,7 +31,7 @@ function linesOf(exchanges: readonly Exchange[]): readonly string[] {
     tests,
     exchanges.map(({ observation }) => observation),
   );
-  const failure = { finding: null, tests: tests.filter(({ verdict }) => verdict.status !== 'pass') };
+  const failure = { finding: null, tests: tests.filter(({ result }) => result.status !== 'pass') };
   return findDifferences(view, [failure])
     .map(differenceText)
     .flatMap(({ request, rows }) => [request, ...rows.map(({ targets, response }) => `  ${targets}: ${response}`)]);

@@ -41,8 +41,8 @@ const nodesAndTargetOf = ({ target, via }: Sample): readonly string[] => (via ==
 
 const targetOf = ({ factors }: JudgedCase): string | undefined => (factors.entry === 'balancer' ? 'balancer' : factors.node);
 
-function decidingChatOf({ seen }: RunView, { verdict }: JudgedCase): HttpRequest['chat'] {
-  const request = seen.get(verdict.evidence[0] ?? '')?.question;
+function decidingChatOf({ responses }: RunView, { result }: JudgedCase): HttpRequest['chat'] {
+  const request = responses.get(result.evidence[0] ?? '')?.question;
   return request?.kind === 'http' ? request.chat : undefined;
 }
 

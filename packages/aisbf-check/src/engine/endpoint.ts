@@ -34,7 +34,7 @@ const tryGlobalTokens = sharedAcrossCases(
 
 export function worstOf(attempts: readonly Attempt<unknown>[]): ProbeResult | undefined {
   const endedEarly = attempts.filter((outcome) => outcome.kind === 'ended');
-  return worst(endedEarly.map(({ verdict }) => verdict));
+  return worst(endedEarly.map(({ verdict: result }) => result));
 }
 
 /**

@@ -37,5 +37,5 @@ export function* answered(request: HttpRequest): Judging<Answered> {
 export function* jsonOf(_ctx: CheckContext, request: HttpRequest, schema?: Endpoint['schema']): Judging<unknown> {
   const parsed = judgeJson(request, yield* answered(request), schema);
   if (parsed.kind === 'json') return parsed.json;
-  return end(parsed.verdict);
+  return end(parsed.result);
 }

@@ -20,7 +20,7 @@ test.for([NOT_SENT, ABORTED])(
   'after a signal, a request that is $kind says nothing of the cluster, and the run does not pass',
   (outcome) => {
     const { view, document } = endedBy('SIGINT', dashboardOfBalancer, outcome);
-    const reasons = view.cells.filter(({ verdict }) => verdict.status !== 'pass').map(({ verdict }) => verdict.reason);
+    const reasons = view.cases.filter(({ result }) => result.status !== 'pass').map(({ result }) => result.reason);
     expect([...new Set(reasons)]).toEqual(['the run was interrupted: SIGINT']);
     expect(document).toMatchObject({ exitCode: 2, findings: [] });
   },
@@ -38,7 +38,7 @@ test('a node is not called the only one that responds if the signal cut off the 
   const comparing = allChecks.filter(({ id }) => id === 'same-inventory');
   const { record } = rerun({ checks: comparing, edits: ['aisbf-2', 'aisbf-3'].map((node) => instead(http({ node }), NOT_SENT)) });
   const { view } = assessOnItsDay({ ...record, ended: { ...(record.ended ?? expect.unreachable()), interrupted: 'SIGINT' } }, comparing);
-  expect(view.cells.find(({ cell }) => cell.node === 'aisbf-1' && cell.part === 'providers')?.verdict.reason).toBe(
+  expect(view.cases.find(({ test }) => test.node === 'aisbf-1' && test.part === 'providers')?.result.reason).toBe(
     'the run was interrupted: SIGINT',
   );
 });

@@ -17,13 +17,13 @@ export function withoutCancelled(cases: readonly JudgedCase[], { ended }: RunRec
   const signal = ended?.interrupted ?? '';
   if (!SIGNAL_NAME.test(signal)) return cases;
   const hasCutOffRequest = (testCase: JudgedCase): boolean => observationsOf(testCase, responses).some(wasCutOff);
-  const cutOffChecks = new Set(cases.filter(hasCutOffRequest).map(({ cell }) => cell.check));
+  const cutOffChecks = new Set(cases.filter(hasCutOffRequest).map(({ test }) => test.check));
   // A test that compares nodes needs the responses of its check's other tests too.
   const lacksResponses = (testCase: JudgedCase): boolean =>
-    !isConclusive(testCase) && (hasCode(testCase, 'inconclusive') ? cutOffChecks.has(testCase.cell.check) : hasCutOffRequest(testCase));
+    !isConclusive(testCase) && (hasCode(testCase, 'inconclusive') ? cutOffChecks.has(testCase.test.check) : hasCutOffRequest(testCase));
   return cases.map((testCase) => {
     if (!lacksResponses(testCase)) return testCase;
-    const verdict = notEvaluated('withheld', `the run was interrupted: ${signal}`, testCase.verdict.evidence, { because: 'interrupted' });
-    return { ...testCase, verdict };
+    const result = notEvaluated('withheld', `the run was interrupted: ${signal}`, testCase.result.evidence, { because: 'interrupted' });
+    return { ...testCase, result };
   });
 }

@@ -34,17 +34,17 @@ export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRe
   const reasonOf = (node: ClusterNode): string => `${nodeLabel(node)} left the cluster during the run`;
   const data = { because: 'node-left' };
   return cases.map((testCase) => {
-    const { factors, verdict } = testCase;
-    if (verdict.status === 'not-applicable') return testCase;
+    const { factors, result } = testCase;
+    if (result.status === 'not-applicable') return testCase;
     const own = departed.find(({ id }) => id === factors.node);
     if (own !== undefined) {
-      const isDeclared = declaredSpecNameOf(record.started.cluster, testCase.cell) !== undefined;
-      if (!isDeclared) return { ...testCase, verdict: notApplicable('withheld', reasonOf(own), [], data) };
-      const keepsResult = verdict.status === 'pass' || verdict.status === 'not-evaluated';
-      return keepsResult ? testCase : { ...testCase, verdict: notEvaluated('withheld', reasonOf(own), [], data) };
+      const isDeclared = declaredSpecNameOf(record.started.cluster, testCase.test) !== undefined;
+      if (!isDeclared) return { ...testCase, result: notApplicable('withheld', reasonOf(own), [], data) };
+      const keepsResult = result.status === 'pass' || result.status === 'not-evaluated';
+      return keepsResult ? testCase : { ...testCase, result: notEvaluated('withheld', reasonOf(own), [], data) };
     }
-    const evidence = verdict.status === 'pass' ? [] : verdict.evidence.flatMap((key) => responses.get(key) ?? []);
+    const evidence = result.status === 'pass' ? [] : result.evidence.flatMap((key) => responses.get(key) ?? []);
     const involved = departed.find(({ id }) => evidence.some((observation) => isLostAt(id, observation)));
-    return involved === undefined ? testCase : { ...testCase, verdict: notEvaluated('withheld', reasonOf(involved), [], data) };
+    return involved === undefined ? testCase : { ...testCase, result: notEvaluated('withheld', reasonOf(involved), [], data) };
   });
 }

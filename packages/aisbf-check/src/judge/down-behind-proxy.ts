@@ -19,7 +19,7 @@ const servingNodeOf = ({ http }: Exchange): string | undefined => http?.servedBy
 /** Returns the node to which the declared proxy could not connect for this test case. */
 function unreachedNodeOf(testCase: JudgedCase, responses: Responses): string | undefined {
   if (!hasCode(testCase, 'proxy-failed') || dataString(testCase, 'trouble') !== 'target-unreachable') return undefined;
-  const request = responses.get(testCase.verdict.evidence[0] ?? '')?.question;
+  const request = responses.get(testCase.result.evidence[0] ?? '')?.question;
   return (request?.kind === 'http' || request?.kind === 'tls') && request.to.kind === 'node' ? request.to.id : undefined;
 }
 
@@ -65,8 +65,8 @@ export function withNodesDownBehindProxy(cases: readonly JudgedCase[], responses
   return cases.map((testCase) => {
     const node = unreachedNodeOf(testCase, responses);
     if (node === undefined || !downNodes.includes(node)) return testCase;
-    const { evidence, factors } = testCase.verdict;
+    const { evidence, factors } = testCase.result;
     const failure = fail('no-answer', `neither the declared proxy nor the balancer reaches ${node}`, evidence, { class: 'proxy' });
-    return { ...testCase, verdict: { ...failure, ...omitUndefined({ factors }) } };
+    return { ...testCase, result: { ...failure, ...omitUndefined({ factors }) } };
   });
 }

@@ -61,7 +61,7 @@ const recordOf = (observations: readonly Observation[]): RunRecord =>
   ).record;
 const judge = (record: RunRecord, checks: readonly Check[] = [health]) => judgeRecord(record, checks, () => contract);
 const results = (record: RunRecord, checks?: readonly Check[]) =>
-  judge(record, checks).cells.map((testCase) => [testCase.verdict.status, testCase.verdict.code]);
+  judge(record, checks).cases.map((testCase) => [testCase.result.status, testCase.result.code]);
 
 const whole = recordOf([answered('north', 200), answered('south', 500), answered('east', 200)]);
 const { ended: _, ...killed } = recordOf([answered('north', 200), answered('south', 500)]);
@@ -76,7 +76,7 @@ describe('judging a record', () => {
   });
 
   it('gives test cases an id and adds the factors that the check reports', () => {
-    expect(judge(whole).cells[0]).toMatchObject({ id: 'node-health/north/-/-/-/-', factors: { node: 'north', provider: 'of north' } });
+    expect(judge(whole).cases[0]).toMatchObject({ id: 'node-health/north/-/-/-/-', factors: { node: 'north', provider: 'of north' } });
   });
 
   it('uses the contract that the run was recorded with', () => {
@@ -102,7 +102,7 @@ describe('judging a record', () => {
       },
     };
     expect(results(whole, [throwing])).toEqual(cases.map(() => ['unknown', 'inconclusive']));
-    expect(judge(whole, [throwing]).cells[0]?.verdict.reason).toContain('lost');
+    expect(judge(whole, [throwing]).cases[0]?.result.reason).toContain('lost');
   });
 
   it('gives unknown for a check that this version does not have', () => {
@@ -115,8 +115,8 @@ describe('judging a record', () => {
       ['fail', 'unexpected-status'],
       ['not-evaluated', 'withheld'],
     ]);
-    expect(judge(killed).cells[2]?.verdict.data).toEqual({ because: 'interrupted' });
-    expect(judge(killed).cells[2]?.factors).toEqual({ node: 'east', provider: 'of east' });
+    expect(judge(killed).cases[2]?.result.data).toEqual({ because: 'interrupted' });
+    expect(judge(killed).cases[2]?.factors).toEqual({ node: 'east', provider: 'of east' });
   });
 
   it('marks every test case of a killed run as not evaluated if it needs a missing shared probe', () => {
@@ -148,12 +148,12 @@ describe('judging a record', () => {
         return { status: 'unknown', code: 'inconclusive', reason: `${count} nodes respond`, evidence: [], data: {} };
       },
     };
-    const { cells } = judge(killed, [agreement]);
-    expect(cells.map(({ verdict }) => verdict.reason)).toEqual(cases.map(() => 'the run ended before 1 of its probes were sent'));
+    const { cases: testCases } = judge(killed, [agreement]);
+    expect(testCases.map(({ result }) => result.reason)).toEqual(cases.map(() => 'the run ended before 1 of its probes were sent'));
   });
 
   it('keeps the factors of test cases that were not evaluated', () => {
-    expect(judge(killed).cells[2]?.factors).toEqual({ node: 'east', provider: 'of east' });
+    expect(judge(killed).cases[2]?.factors).toEqual({ node: 'east', provider: 'of east' });
   });
 
   it('treats an interrupted run like a killed one', () => {
@@ -163,7 +163,7 @@ describe('judging a record', () => {
 
   it('has no test cases if the run ended before it was planned', () => {
     const { planned: __, ...unplanned } = killed;
-    expect(judge(unplanned).cells).toEqual([]);
+    expect(judge(unplanned).cases).toEqual([]);
   });
 });
 
@@ -171,11 +171,11 @@ describe('judging the record of a run', () => {
   it.each(['healthy-lab', 'node-down@aisbf-2', 'node-on-other-database@aisbf-2', 'balancer-keeps-stale-connections', 'redis-down'])(
     '%s: gives the results that the run had',
     (name) => {
-      const { record, results: verdicts } = rerun({ record: stored(name) });
+      const { record, results } = rerun({ record: stored(name) });
       // Results that a record holds would be taken as they are.
       expect(record.judged ?? []).toEqual([]);
-      const replayed = judgeRecord(record, allChecks, contractOf).cells;
-      expect(Object.fromEntries(replayed.map(({ id, verdict }) => [id, verdict]))).toEqual(Object.fromEntries(verdicts));
+      const replayed = judgeRecord(record, allChecks, contractOf).cases;
+      expect(Object.fromEntries(replayed.map(({ id, result }) => [id, result]))).toEqual(Object.fromEntries(results));
     },
   );
 });

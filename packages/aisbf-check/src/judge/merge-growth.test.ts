@@ -40,14 +40,14 @@ function shardView(nodes: number, index: number, looked: Looked): RunView {
       },
     };
   });
-  const cells = Array.from({ length: nodes }, (_, node): JudgedCase => {
+  const cases = Array.from({ length: nodes }, (_, node): JudgedCase => {
     const testCase = { check: 'route-matrix', node: `n${node}`, identity: 'ann', route: `r${index}`, entry: 'direct' as const };
-    const verdict = { ...pass('the chat completed', []), evidence: [`GET /api/models n${node}`] };
+    const result = { ...pass('the chat completed', []), evidence: [`GET /api/models n${node}`] };
     return {
       id: caseId(testCase),
       factors: {},
-      verdict,
-      get cell() {
+      result,
+      get test() {
         looked.times += 1;
         return testCase;
       },
@@ -59,7 +59,7 @@ function shardView(nodes: number, index: number, looked: Looked): RunView {
     started: { ...base.record.started, shard: { index, of: SHARDS, run: 's' } },
     planned: {
       type: 'planned',
-      cells: cells.map(({ cell }) => cell),
+      cells: cases.map(({ test }) => test),
       notApplicable: [],
       worstCase: { requests: 1, completions: 0 },
       share: { places, of: nodes * ROUTES },
@@ -67,7 +67,7 @@ function shardView(nodes: number, index: number, looked: Looked): RunView {
     observations,
   };
   const byKey = new Map(observations.map((one) => [one.question.key, one]));
-  return { ...base, record, cells, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
+  return { ...base, record, cases, responses: { get: (key) => byKey.get(key), all: () => byKey.values() } };
 }
 
 test('twice the nodes take no more than twice the work to merge 20 shards, and all keep their order and evidence', () => {
@@ -77,13 +77,13 @@ test('twice the nodes take no more than twice the work to merge 20 shards, and a
     looked.times = 0;
     const record = mergeRecords(views.map((view) => view.record));
     if (record.merged === undefined) throw new Error('not merged');
-    const { cells, seen } = mergedView(record, record.merged, views);
+    const { cases, responses } = mergedView(record, record.merged, views);
     const { times } = looked;
-    expect(cells.slice(0, ROUTES).map(({ cell }) => `${cell.node} ${cell.route}`)).toEqual(
+    expect(cases.slice(0, ROUTES).map(({ test }) => `${test.node} ${test.route}`)).toEqual(
       Array.from({ length: ROUTES }, (_, at) => `n0 r${at + 1}`),
     );
     // Each shard got a different response to the same probe.
-    const said = cells.slice(0, ROUTES).map(({ verdict }) => JSON.stringify(seen.get(verdict.evidence[0] ?? '')?.outcome));
+    const said = cases.slice(0, ROUTES).map(({ result }) => JSON.stringify(responses.get(result.evidence[0] ?? '')?.outcome));
     expect(said.map((text) => /said to shard (\d+)/.exec(text)?.[1])).toEqual(Array.from({ length: ROUTES }, (_, at) => String(at + 1)));
     return times;
   };

@@ -14,26 +14,26 @@ const isSameOutcome = (a: Outcome, b: Outcome): boolean =>
   isEqualWith(a, b, (_left, _right, field) => (TIMING_FIELDS.includes(field) ? true : undefined));
 
 interface Part {
-  readonly cells: readonly JudgedCase[];
-  readonly seen: Responses;
+  readonly cases: readonly JudgedCase[];
+  readonly responses: Responses;
 }
 
 function withNewKeys(testCase: JudgedCase, newKeys: ReadonlyMap<string, string>): JudgedCase {
-  const { verdict } = testCase;
-  if (!verdict.evidence.some((key) => newKeys.has(key))) return testCase;
-  const evidence = verdict.evidence.map((key) => newKeys.get(key) ?? key);
-  return { ...testCase, verdict: { ...verdict, evidence } };
+  const { result } = testCase;
+  if (!result.evidence.some((key) => newKeys.has(key))) return testCase;
+  const evidence = result.evidence.map((key) => newKeys.get(key) ?? key);
+  return { ...testCase, result: { ...result, evidence } };
 }
 
 /**
  * Pools the responses of all parts. If 2 parts got different responses to the same request, the later response gets a new key.
  * Each test case then still cites the response that decided its result.
  */
-function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: readonly P[]; readonly seen: Responses } {
+function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: readonly P[]; readonly responses: Responses } {
   const byKey = new Map<string, Observation>();
   const rekeyedParts = parts.map((part, index): P => {
     const newKeys = new Map<string, string>();
-    for (const observation of part.seen.all()) {
+    for (const observation of part.responses.all()) {
       const { key } = observation.question;
       const earlier = byKey.get(key);
       if (earlier === undefined) byKey.set(key, observation);
@@ -43,25 +43,25 @@ function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: r
         byKey.set(newKey, { ...observation, question: { ...observation.question, key: newKey } });
       }
     }
-    return newKeys.size === 0 ? part : { ...part, cells: part.cells.map((testCase) => withNewKeys(testCase, newKeys)) };
+    return newKeys.size === 0 ? part : { ...part, cases: part.cases.map((testCase) => withNewKeys(testCase, newKeys)) };
   });
-  return { parts: rekeyedParts, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
+  return { parts: rekeyedParts, responses: { get: (key) => byKey.get(key), all: () => byKey.values() } };
 }
 
 /** Test cases get the name of their vantage point, so that their ids are unique in the merged run. */
-function toVantageView(vantage: string, { cells, ...view }: RunView): VantageView {
-  const labelled = cells.map((testCase): JudgedCase => {
-    const cell = { ...testCase.cell, vantage };
-    return { ...testCase, cell, id: caseId(cell) };
+function toVantageView(vantage: string, { cases, ...view }: RunView): VantageView {
+  const labelled = cases.map((testCase): JudgedCase => {
+    const test = { ...testCase.test, vantage };
+    return { ...testCase, test, id: caseId(test) };
   });
-  return { ...view, vantage, cells: labelled };
+  return { ...view, vantage, cases: labelled };
 }
 
 /** An exported record stores some results in `judged`, because they cannot be recomputed from its responses. */
 function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRecord): readonly JudgedCase[] {
   if (judged.length === 0) return cases;
-  const resultsById = new Map(judged.map(({ cell, verdict }) => [cell, verdict]));
-  return cases.map((testCase) => ({ ...testCase, verdict: resultsById.get(testCase.id) ?? testCase.verdict }));
+  const resultsById = new Map(judged.map(({ cell: test, verdict: result }) => [test, result]));
+  return cases.map((testCase) => ({ ...testCase, result: resultsById.get(testCase.id) ?? testCase.result }));
 }
 
 export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonly RunView[]): RunView {
@@ -69,12 +69,12 @@ export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonl
   if (first === undefined) throw new Error('Failed to judge a merged record: it has no parts. Please report this.');
   if (by === 'shard') {
     // `share` says which test cases of the whole plan a shard ran, so that the plan's order can be restored.
-    const { parts, seen } = poolResponses(views.map((view) => ({ ...view, share: view.record.planned?.share })));
-    const cases = mergeInPlanOrder(parts, ({ cells }) => cells);
-    return { record, ctx: first.ctx, cells: withStoredResults(cases, record), seen };
+    const { parts, responses } = poolResponses(views.map((view) => ({ ...view, share: view.record.planned?.share })));
+    const cases = mergeInPlanOrder(parts, ({ cases }) => cases);
+    return { record, ctx: first.ctx, cases: withStoredResults(cases, record), responses };
   }
   const vantages = views.map((view) => toVantageView(view.record.started.vantage ?? '', view));
-  const { parts, seen } = poolResponses(vantages);
-  const cases = parts.flatMap(({ cells }) => cells);
-  return { record, ctx: first.ctx, cells: withStoredResults(cases, record), seen, vantages };
+  const { parts, responses } = poolResponses(vantages);
+  const cases = parts.flatMap(({ cases }) => cases);
+  return { record, ctx: first.ctx, cases: withStoredResults(cases, record), responses, vantages };
 }

@@ -30,9 +30,9 @@ export function repeatsOf(
   ctx: CheckContext,
   responses: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const repetitions = repeated.map(({ nth, cells, unchanged }) => ({
+  const repetitions = repeated.map(({ nth, cells: cases, unchanged }) => ({
     nth,
-    caseIds: new Set(cells),
+    caseIds: new Set(cases),
     ctx: contextForRepetition(ctx, nth, unchanged),
   }));
   return (check, testCase) =>
@@ -45,7 +45,7 @@ export function repeatsOf(
 function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]): TestResult['data'] {
   if (rounds.length === 0) return {};
   const membersIn = (list: 'passingMembers' | 'failingMembers') =>
-    unique(rounds.flatMap((verdict) => dataStrings({ ...testCase, verdict }, list)));
+    unique(rounds.flatMap((result) => dataStrings({ ...testCase, result }, list)));
   const [passingMembers, failingMembers] = [membersIn('passingMembers'), membersIn('failingMembers')];
   return {
     memberErrors: rounds[0]?.data['memberErrors'] ?? {},
@@ -56,14 +56,14 @@ function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]
 
 /** The test case passes only if every attempt passed. */
 export function withRepeats(testCase: JudgedCase, results: readonly TestResult[]): JudgedCase {
-  if (results.length === 0 || !isConclusive(testCase.verdict)) return testCase;
+  if (results.length === 0 || !isConclusive(testCase.result)) return testCase;
   // A chat that went to the members of its route is no further attempt.
   const [onMembers, repeats] = partition(results, ({ data }) => 'passingMembers' in data);
-  const failures = [testCase.verdict, ...repeats].filter(({ status }) => status === 'fail');
-  const verdict = failures[0] ?? testCase.verdict;
+  const failures = [testCase.result, ...repeats].filter(({ status }) => status === 'fail');
+  const result = failures[0] ?? testCase.result;
   return {
     ...testCase,
-    verdict: { ...verdict, data: { ...verdict.data, ...comparisonOfMembers(testCase, onMembers) } },
+    result: { ...result, data: { ...result.data, ...comparisonOfMembers(testCase, onMembers) } },
     ...(repeats.length > 0 && { repeats, attempts: { failed: failures.length, of: repeats.length + 1 } }),
   };
 }

@@ -25,30 +25,30 @@ export type ResultCode = BuiltInKind['code'] | ProbeCode;
 export type DataField = Names<Data>;
 export type DataValue<Name extends DataField> = ValueOf<Data, Name>;
 
-export const hasDataField = (testCase: JudgedCase, name: DataField): boolean => (testCase.verdict.data[name] ?? null) !== null;
+export const hasDataField = (testCase: JudgedCase, name: DataField): boolean => (testCase.result.data[name] ?? null) !== null;
 
 export const dataFieldIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
-  values.some((value) => value === testCase.verdict.data[name]);
+  values.some((value) => value === testCase.result.data[name]);
 
 export const dataString = (testCase: JudgedCase, name: Field<string>): string | undefined => {
-  const value = testCase.verdict.data[name];
+  const value = testCase.result.data[name];
   return typeof value === 'string' ? value : undefined;
 };
 
 export const dataNumber = (testCase: JudgedCase, name: Field<number>): number => {
-  const value = testCase.verdict.data[name];
+  const value = testCase.result.data[name];
   return typeof value === 'number' ? value : 0;
 };
 
-export const dataFlag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.verdict.data[name] === true;
+export const dataFlag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.result.data[name] === true;
 
 export const dataStrings = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
-  const value = testCase.verdict.data[name];
+  const value = testCase.result.data[name];
   return isJsonList(value) ? value.filter((item) => typeof item === 'string') : [];
 };
 
 export const dataObject = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
-  const value = testCase.verdict.data[name];
+  const value = testCase.result.data[name];
   return isJsonObject(value) ? value : {};
 };
 
@@ -57,16 +57,16 @@ export const numberAtKey = (value: Json | undefined, key: string): number => {
   return typeof found === 'number' ? found : 0;
 };
 
-export const isFailedCase = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail';
-export const isPassedCase = (testCase: JudgedCase): boolean => testCase.verdict.status === 'pass';
+export const isFailedCase = (testCase: JudgedCase): boolean => testCase.result.status === 'fail';
+export const isPassedCase = (testCase: JudgedCase): boolean => testCase.result.status === 'pass';
 export const isConclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isPassedCase(testCase);
 export const didNotPass = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status !== 'pass' && testCase.verdict.status !== 'not-applicable';
+  testCase.result.status !== 'pass' && testCase.result.status !== 'not-applicable';
 
-export const isOfCheck = ({ cell }: JudgedCase, ...checks: readonly CheckId[]): boolean => checks.some((check) => check === cell.check);
+export const isOfCheck = ({ test }: JudgedCase, ...checks: readonly CheckId[]): boolean => checks.some((check) => check === test.check);
 
 /** Accepts any strings as codes, because users' own checks have codes too. */
-const hasCodeAmong = ({ verdict }: JudgedCase, codes: readonly string[]): boolean => codes.includes(verdict.code);
+const hasCodeAmong = ({ result }: JudgedCase, codes: readonly string[]): boolean => codes.includes(result.code);
 
 /** True if the result has one of these codes, whether it failed or was inconclusive. */
 export const hasCode = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean => hasCodeAmong(testCase, codes);
@@ -75,7 +75,7 @@ export const failedWith = (testCase: JudgedCase, ...codes: readonly ResultCode[]
   isFailedCase(testCase) && hasCodeAmong(testCase, codes);
 
 export const failsWithSameCode = (testCase: JudgedCase, other: JudgedCase): boolean =>
-  isFailedCase(testCase) && testCase.verdict.code === other.verdict.code;
+  isFailedCase(testCase) && testCase.result.code === other.result.code;
 
 /** {@link failedWith} as a predicate for `filter` and `some`. */
 export const failsWith =
@@ -111,22 +111,22 @@ export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | u
 }
 
 // The diagnosis queries every node and every check in turn, so these indexes avoid repeated scans of all test cases.
-const byCheck = memoizePerObject((view: RunView) => groupedBy(view.cells, ({ cell }) => cell.check));
+const byCheck = memoizePerObject((view: RunView) => groupedBy(view.cases, ({ test }) => test.check));
 const byProbedNode = memoizePerObject((view: RunView) =>
-  groupedBy(view.cells, ({ cell }) => (cell.entry === 'balancer' ? undefined : cell.node)),
+  groupedBy(view.cases, ({ test }) => (test.entry === 'balancer' ? undefined : test.node)),
 );
 
-const indexById = memoizePerObject((view: RunView) => new Map(view.cells.map(({ id }, index) => [id, index])));
+const indexById = memoizePerObject((view: RunView) => new Map(view.cases.map(({ id }, index) => [id, index])));
 
 /** Returns the test cases with these ids, in the order of the run. */
 export function casesWithIds(view: RunView, ids: Iterable<CaseId>): readonly JudgedCase[] {
   const indexes = [...new Set(ids)].flatMap((id) => indexById(view).get(id) ?? []);
-  return indexes.sort((a, b) => a - b).flatMap((index) => view.cells[index] ?? []);
+  return indexes.sort((a, b) => a - b).flatMap((index) => view.cases[index] ?? []);
 }
 
 /** Returns the nodes that this run probed (neither draining nor filtered out), in the order of the cluster file. */
 export const probedNodesOf = memoizePerObject((view: RunView): readonly string[] => {
-  const probed = new Set(view.cells.map((testCase) => testCase.cell.node));
+  const probed = new Set(view.cases.map((testCase) => testCase.test.node));
   return view.ctx.cluster.nodes.filter((node) => node.drain === undefined && probed.has(node.id)).map((node) => node.id);
 });
 
@@ -143,7 +143,7 @@ export const casesOfCheck = <Id extends string>(
 
 /** Returns the test cases of the nodes' health endpoint. The test cases with a `part` test new connections, and are left out. */
 export const healthCases = memoizePerObject((view: RunView): readonly JudgedCase[] =>
-  casesOfCheck(view, 'node-health').filter((testCase) => testCase.cell.part === undefined),
+  casesOfCheck(view, 'node-health').filter((testCase) => testCase.test.part === undefined),
 );
 
 export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[] => byProbedNode(view).get(node) ?? [];
@@ -152,9 +152,9 @@ export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[
 const LIMIT_CHECKS: readonly CheckId[] = ['latency', 'cost'];
 
 export const isChat = (testCase: JudgedCase): boolean =>
-  testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
+  testCase.test.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
 
-const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
+const chatKey = ({ test: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
 
 /**
  * Returns the chats of `route-matrix` that went directly to the nodes, or those that went through the balancer.
@@ -162,10 +162,10 @@ const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string
  */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
   const matrixChats = casesOfCheck(view, 'route-matrix').filter(
-    (testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined,
+    (testCase) => testCase.test.entry === entry && testCase.test.route !== undefined,
   );
   const overLimit = LIMIT_CHECKS.flatMap((check) => casesOfCheck(view, check)).filter(
-    (testCase) => isFailedCase(testCase) && testCase.cell.entry === entry,
+    (testCase) => isFailedCase(testCase) && testCase.test.entry === entry,
   );
   if (overLimit.length === 0) return matrixChats;
   // The list is reversed so that the first exceeded limit of a chat wins.
@@ -175,18 +175,18 @@ function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase
 
 export const directChats = memoizePerObject((view: RunView) => chats(view, 'direct'));
 
-const directChatsByNode = memoizePerObject((view: RunView) => groupedBy(directChats(view), ({ cell }) => cell.node));
+const directChatsByNode = memoizePerObject((view: RunView) => groupedBy(directChats(view), ({ test }) => test.node));
 
 export const directChatsOn = (view: RunView, node: string): readonly JudgedCase[] => directChatsByNode(view).get(node) ?? [];
 
-const identityAndRouteKey = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
+const identityAndRouteKey = ({ test: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
 const directChatsByIdentityAndRoute = memoizePerObject((view: RunView) => groupedBy(directChats(view), identityAndRouteKey));
 
 export const balancerChats = memoizePerObject((view: RunView) => chats(view, 'balancer'));
 
 /** Returns the test case that sends a series of read requests through the balancer and counts the responses. */
 export const balancerReadsCase = (view: RunView): JudgedCase | undefined =>
-  casesOfCheck(view, 'balancer-parity').find((testCase) => testCase.cell.part === 'answers');
+  casesOfCheck(view, 'balancer-parity').find((testCase) => testCase.test.part === 'answers');
 
 /** Returns how many of the balancer's requests are known to have gone to the node, and how many of those failed. */
 export function balancerRequestCountsOf(view: RunView, node: string): { readonly failed: number; readonly of: number } {
@@ -196,17 +196,17 @@ export function balancerRequestCountsOf(view: RunView, node: string): { readonly
 }
 
 export const balancerReachCases = (view: RunView): readonly JudgedCase[] =>
-  casesOfCheck(view, 'balancer-parity').filter((testCase) => testCase.cell.part === 'reach');
+  casesOfCheck(view, 'balancer-parity').filter((testCase) => testCase.test.part === 'reach');
 
 export const tokenAcceptanceCases = (view: RunView): readonly JudgedCase[] =>
-  casesOfCheck(view, 'identities').filter((testCase) => testCase.cell.part === 'accepted');
+  casesOfCheck(view, 'identities').filter((testCase) => testCase.test.part === 'accepted');
 
 export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
   directChatsByIdentityAndRoute(view).get(identityAndRouteKey(testCase)) ?? [];
 
 /** Returns the node that served the test case, if the test case or the balancer's header names it. */
 export const servingNodeOf = (testCase: JudgedCase): string | undefined =>
-  testCase.cell.node ?? testCase.factors.node ?? dataString(testCase, 'servedNode');
+  testCase.test.node ?? testCase.factors.node ?? dataString(testCase, 'servedNode');
 
 /** Returns every provider that a test case may have reached. If the route's providers are unknown, it returns those named in the response. */
 export const providersOf = (testCase: JudgedCase): readonly string[] => {

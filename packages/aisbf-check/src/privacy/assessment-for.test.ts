@@ -44,7 +44,7 @@ function textsIn(assessment: Assessment, texts = [PROMPT, REPLY]): readonly stri
 const outcomeOf = ({ view, document }: Assessment) => ({
   exitCode: document.exitCode,
   findings: document.findings.map(({ id, culprits }) => ({ id, culprits })),
-  results: view.cells.map(({ id, verdict }) => [id, verdict.status, verdict.code]),
+  results: view.cases.map(({ id, result }) => [id, result.status, result.code]),
 });
 
 const LOCAL: readonly Destination[] = ['stdout', 'stderr', { file: 'report.html' }];

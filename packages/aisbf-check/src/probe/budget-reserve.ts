@@ -27,9 +27,9 @@ export function budgetReserve(
   const withoutSpecRoutes: CheckContext = { ...ctx, specRoutes: [] };
   const plan = planRun(checks, withoutSpecRoutes, selection, () => undefined, shard);
   // A request that several test cases share is counted for the first one.
-  const order = plan.cells.map((one, index) => ({ one, cost: plan.costs[index] ?? sumOfCosts([]) }));
-  const [early, late] = partition(order, ({ one }) => goesFirst(ctx, one.cell));
+  const order = plan.cases.map((one, index) => ({ one, cost: plan.costs[index] ?? sumOfCosts([]) }));
+  const [early, late] = partition(order, ({ one }) => goesFirst(ctx, one.test));
   const sorted = [...early, ...late];
-  const sortedPlan = { ...plan, cells: sorted.map(({ one }) => one), costs: sorted.map(({ cost }) => cost) };
+  const sortedPlan = { ...plan, cases: sorted.map(({ one }) => one), costs: sorted.map(({ cost }) => cost) };
   return sumOfCosts(usualCostOfPlan(sortedPlan, withoutSpecRoutes, { catalogue, isQuick: quick }).costs.slice(early.length));
 }

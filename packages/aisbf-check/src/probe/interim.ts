@@ -11,7 +11,7 @@ export type Waiting = 'long' | 'flowing';
 export interface RunSnapshot {
   /** The record as it would be if the run were interrupted now. */
   readonly record: RunRecord;
-  readonly verdicts: ReadonlyMap<CaseId, TestResult>;
+  readonly results: ReadonlyMap<CaseId, TestResult>;
   readonly isIdle: boolean;
   /** Undefined if no request is waiting for the cluster. */
   readonly waiting?: Waiting | undefined;
@@ -19,7 +19,7 @@ export interface RunSnapshot {
 
 export interface RunSnapshotReader {
   /** @param atMs milliseconds since the run began */
-  isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
+  isDue(results: RunSnapshot['results'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
   /** Returns a reason to end the run now, or undefined to continue. */
   read(snapshot: RunSnapshot): string | undefined;
 }

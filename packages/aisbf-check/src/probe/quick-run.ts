@@ -45,8 +45,8 @@ interface QuickPlan {
 }
 
 export const recordedPartsOf = ({ cases, leftOut, sharesChats }: QuickPlan): Pick<Planned, 'cells' | 'leftOut' | 'sharesChats'> => ({
-  cells: cases.map(({ cell }) => cell),
-  ...(leftOut.length > 0 && { leftOut: leftOut.map(({ cell }) => cell) }),
+  cells: cases.map(({ test }) => test),
+  ...(leftOut.length > 0 && { leftOut: leftOut.map(({ test }) => test) }),
   sharesChats,
 });
 
@@ -66,8 +66,8 @@ export async function runQuickly(cluster: Cluster, all: readonly PlannedCase[], 
   const currentPlan = (): QuickPlan => {
     const [cases, leftOut] = partition(
       all,
-      ({ cell }) =>
-        isInQuickRun(cluster, cell, runner.stageOf) || addedTests.has(cell.check) || addedTests.has(`${cell.check}/${cell.part}`),
+      ({ test }) =>
+        isInQuickRun(cluster, test, runner.stageOf) || addedTests.has(test.check) || addedTests.has(`${test.check}/${test.part}`),
     );
     return { cases, leftOut, sharesChats };
   };

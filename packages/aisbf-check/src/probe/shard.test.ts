@@ -23,7 +23,7 @@ const broken = (text: string): never => {
 
 function shardsOf(ctx: CheckContext, of: number, checks = allChecks): readonly (readonly TestCase[])[] {
   const plans = Array.from({ length: of }, (_, index) => planRun(checks, ctx, undefined, broken, { index: index + 1, of }));
-  return plans.map(({ cells }) => cells.map(({ cell }) => cell));
+  return plans.map(({ cases }) => cases.map(({ test }) => test));
 }
 
 const countWith = (shards: readonly (readonly TestCase[])[], isWanted: (testCase: TestCase) => boolean): number =>

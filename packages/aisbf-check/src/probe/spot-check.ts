@@ -39,19 +39,19 @@ function* passesSpotCheck(ctx: CheckContext): Judging<boolean> {
     (_, nth): HttpRequest => ({ ...balancerRootRequest(ctx, `spot-${nth}`), inTurn: true }),
   );
   const sent = yield* sendRootRequests(ctx, roots);
-  const served = sent.filter(({ http, verdict }) => verdict === undefined && http !== undefined && !originOf(prints, http).isForeign);
-  if (sent.some(({ verdict }) => verdict === undefined)) return served.length === sent.length;
+  const served = sent.filter(({ http, result }) => result === undefined && http !== undefined && !originOf(prints, http).isForeign);
+  if (sent.some(({ result }) => result === undefined)) return served.length === sent.length;
   // The balancer may hide the root page on purpose.
   const emptyChats = yield* sendRootRequests(ctx, emptyBalancerChats(ctx, 'spot').slice(0, roots.length));
-  return emptyChats.length > 0 && emptyChats.every(({ http, verdict }) => verdict === undefined && [400, 422].includes(http?.status ?? 0));
+  return emptyChats.length > 0 && emptyChats.every(({ http, result }) => result === undefined && [400, 422].includes(http?.status ?? 0));
 }
 
 /**
  * Whether the balancer's header has named both a declared node and another upstream. A balancer that never names a declared node has its
  * own names for them. Only the full sample can tell an undeclared node from another name for a declared one.
  */
-function hasNamedUnknownUpstream({ seen }: Session): boolean {
-  const upstreams = [...seen.all()].flatMap((observation) => httpResponseOf(observation)?.servedBy ?? []);
+function hasNamedUnknownUpstream({ responses }: Session): boolean {
+  const upstreams = [...responses.all()].flatMap((observation) => httpResponseOf(observation)?.servedBy ?? []);
   return upstreams.some(({ node }) => node === undefined) && upstreams.some(({ node }) => node !== undefined);
 }
 
@@ -60,14 +60,14 @@ const isOfBalancer = ({ check, node }: TestCase): boolean => check === 'balancer
 /** A sample that the budget cuts short would make the run inconclusive, although another name for a node is no fault. */
 function canAffordFullSample({ budget }: Session, leftOut: readonly PlannedCase[], ctx: CheckContext): boolean {
   // The test cases of `balancer-parity` share their requests, so only the balancer's own is counted.
-  const sample = leftOut.filter(({ cell }) => isOfBalancer(cell) || BALANCER_TESTS.includes(`${cell.check}/${cell.part}`));
-  const maxRequests = sumBy(sample, ({ check, cell }) => check.worstCase(cell, ctx).requests);
+  const sample = leftOut.filter(({ test }) => isOfBalancer(test) || BALANCER_TESTS.includes(`${test.check}/${test.part}`));
+  const maxRequests = sumBy(sample, ({ check, test }) => check.worstCase(test, ctx).requests);
   return budget.spent.requests + maxRequests <= (budget.limit.requests ?? Number.POSITIVE_INFINITY);
 }
 
 /** Without this spot check, a quick run that only reads would pass with a dead balancer. */
 export async function isBalancerFine(session: Session, leftOut: readonly PlannedCase[], ctx: CheckContext): Promise<boolean> {
-  const sampling = leftOut.filter(({ cell }) => isOfBalancer(cell));
+  const sampling = leftOut.filter(({ test }) => isOfBalancer(test));
   let isFine = sampling.length === 0;
   await sendAll(session, sampling, function* () {
     isFine = (yield* passesSpotCheck(ctx)) && !(hasNamedUnknownUpstream(session) && canAffordFullSample(session, leftOut, ctx));

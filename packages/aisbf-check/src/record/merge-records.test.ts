@@ -148,9 +148,9 @@ describe('two vantage points with two shards each', () => {
     expect(document.findings).toMatchObject([
       { id: 'node-on-another-database', culprits: [{ factor: 'node', level: namedIn(OTHER_DATABASE, 'aisbf-2') }] },
     ]);
-    expect(view.vantages?.map(({ vantage, cells }) => [vantage, cells.length])).toEqual([
-      ['home', view.cells.length / 2],
-      ['office', view.cells.length / 2],
+    expect(view.vantages?.map(({ vantage, cases }) => [vantage, cases.length])).toEqual([
+      ['home', view.cases.length / 2],
+      ['office', view.cases.length / 2],
     ]);
   });
 

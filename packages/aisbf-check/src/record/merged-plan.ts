@@ -8,7 +8,7 @@ export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
   const sum = (countIn: (planned: Planned) => number): number => plans.reduce((total, planned) => total + countIn(planned), 0);
   return {
     type: 'planned',
-    cells: mergeInPlanOrder(plans, ({ cells }) => cells),
+    cells: mergeInPlanOrder(plans, ({ cells: cases }) => cases),
     notApplicable: first.notApplicable,
     worstCase: { requests: sum(({ worstCase }) => worstCase.requests), completions: sum(({ worstCase }) => worstCase.completions) },
     ...pick(first, ['completionsForAll']),

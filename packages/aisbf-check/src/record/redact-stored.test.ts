@@ -44,7 +44,7 @@ function earlierRecord(endpointOn: (node: string | undefined) => string, seed?: 
 }
 
 const viewOf = (record: RunRecord) => assess(record, allChecks, { now: new Date(record.started.at) }).view;
-const resultsOf = (record: RunRecord) => viewOf(record).cells.map(({ id, verdict }) => `${id} ${verdict.status} ${verdict.code}`);
+const resultsOf = (record: RunRecord) => viewOf(record).cases.map(({ id, result }) => `${id} ${result.status} ${result.code}`);
 
 test('an earlier record is read without its secrets, also those in Redis keys, and gives the same results', () => {
   const record = earlierRecord(() => WITH_PASSWORD);

@@ -21,10 +21,10 @@ export interface Addition {
   readonly checks: readonly string[];
 }
 
-const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
+const lacksPermission = ({ result }: JudgedCase): boolean => result.data['because'] === 'effect-not-allowed';
 
 export const lacksSettingOrPermission = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'not-evaluated' && (isSkippedForMissingSetting(testCase.verdict) || lacksPermission(testCase));
+  testCase.result.status === 'not-evaluated' && (isSkippedForMissingSetting(testCase.result) || lacksPermission(testCase));
 
 const UNSET = new Secret('UNSET', '');
 const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>> = {
@@ -56,12 +56,12 @@ function settingNeeded(check: string, requested: DeclarationName | undefined, vi
   return [{ check, label: declarationLabel(name), example: DECLARATIONS[name].example }];
 }
 
-function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): readonly Need[] {
-  const { check } = skipped.cell;
+function permissionNeeded(skipped: JudgedCase, { ctx, responses, checks }: RunView): readonly Need[] {
+  const { check } = skipped.test;
   // The result may list alternatives in `data.allow`. The first alternative is suggested.
   const allow = dataString(skipped, 'allow');
   const [firstAlternative] = allow === undefined ? [] : decodePermissionSets(allow);
-  const effectsOfRequests = () => skipped.verdict.evidence.map((key) => seen.get(key)?.question.effect);
+  const effectsOfRequests = () => skipped.result.evidence.map((key) => responses.get(key)?.question.effect);
   const effectsOfCheck = () => checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? [];
   const effects = firstAlternative ?? [...effectsOfRequests(), ...effectsOfCheck()];
   const missing = (['spends', 'mutates'] as const).filter((effect) => effects.includes(effect) && !ctx.cluster.allow.includes(effect));
@@ -73,14 +73,14 @@ function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): 
  * comes first.
  */
 export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
-  const skippedByReason = groupedBy(view.cells.filter(lacksSettingOrPermission), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
+  const skippedByReason = groupedBy(view.cases.filter(lacksSettingOrPermission), ({ test, result }) => `${test.check} ${result.reason}`);
   const oneCasePerReason = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
   const needs = [
     ...(view.record.planned?.notApplicable ?? []).flatMap((entry) => settingNeeded(entry.check, settingMissingForCheck(entry), view)),
     ...oneCasePerReason.flatMap((skipped) =>
       lacksPermission(skipped)
         ? permissionNeeded(skipped, view)
-        : settingNeeded(skipped.cell.check, settingMissingForCase(skipped, view.checks), view),
+        : settingNeeded(skipped.test.check, settingMissingForCase(skipped, view.checks), view),
     ),
   ];
   // A setting has an example line, and a permission has none.

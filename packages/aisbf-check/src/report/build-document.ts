@@ -51,7 +51,7 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
   if (hasPermissions) return summary;
   const alternatives = permissionSetsOf(check, view.ctx);
   // If the cluster file also lacks a setting for the check, a permission alone would not help.
-  const lacksSetting = view.cells.some(({ cell, verdict }) => cell.check === check.id && isSkippedForMissingSetting(verdict));
+  const lacksSetting = view.cases.some(({ test, result }) => test.check === check.id && isSkippedForMissingSetting(result));
   if (alternatives.length === 0 || lacksSetting) return summary;
   const sideEffects = alternatives.map((set) => set.map((effect) => SIDE_EFFECTS[effect] ?? effect).join(' and ')).join(' or ');
   return { ...summary, reason: `${sideEffects}: add ${allowOptions(alternatives)}`, hasRemedy: true };
@@ -59,7 +59,7 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
 
 function countTests({ tests }: Settlement): NonNullable<Document['tests']> {
   const declared = tests.filter(({ isDeclared }) => isDeclared);
-  const notSent = declared.filter(({ standing, testCase }) => standing === 'warning' && testCase.verdict.code === 'withheld').length;
+  const notSent = declared.filter(({ standing, testCase }) => standing === 'warning' && testCase.result.code === 'withheld').length;
   return { all: countStandings(tests), declared: countStandings(declared), ...(notSent > 0 && { notSent }) };
 }
 

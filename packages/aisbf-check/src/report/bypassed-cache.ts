@@ -3,10 +3,10 @@ import { plural } from '../model/plural.js';
 import { cachedAnswerCaseOf, isLoggedChat } from '../specs/cached-answer-case.js';
 import { specOf } from '../specs/spec-of.js';
 
-function remedyOf({ ctx, cells }: RunView, specName: string): string | undefined {
+function remedyOf({ ctx, cases }: RunView, specName: string): string | undefined {
   if (ctx.cluster.redis === undefined) return 'add "redis" to the cluster file, or "cache: allow" to the spec';
   const { check, part } = cachedAnswerCaseOf(specName);
-  const lookup = cells.find(({ cell }) => cell.check === check && cell.part === part)?.verdict;
+  const lookup = cases.find(({ test }) => test.check === check && test.part === part)?.result;
   if (lookup === undefined) return 'add "cache: allow" to the spec, or run the check shared-cache';
   return lookup.data['because'] === 'may-fill-cache' ? lookup.reason : undefined;
 }
@@ -15,9 +15,9 @@ function remedyOf({ ctx, cells }: RunView, specName: string): string | undefined
 export function remarkOnBypassedCache(view: RunView): readonly string[] {
   const { cluster, legacyStores } = view.ctx;
   if (legacyStores || cluster.redis?.responseCache === false) return [];
-  const results = view.cells.flatMap(({ cell, verdict }) => {
-    const spec = specOf(cluster, cell);
-    return spec !== undefined && isLoggedChat(spec) ? { name: spec.name, hasPassed: verdict.status === 'pass' } : [];
+  const results = view.cases.flatMap(({ test, result }) => {
+    const spec = specOf(cluster, test);
+    return spec !== undefined && isLoggedChat(spec) ? { name: spec.name, hasPassed: result.status === 'pass' } : [];
   });
   const notPassed = new Set(results.filter(({ hasPassed }) => !hasPassed).map(({ name }) => name));
   const passed = [...new Set(results.map(({ name }) => name))].filter((name) => !notPassed.has(name));

@@ -28,8 +28,8 @@ export function mergeStatuses(statuses: readonly ResultStatus[]): ResultStatus |
 /** The earliest reason wins a tie. */
 function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): string | null {
   const counts = new Map<string, number>();
-  for (const { verdict } of cases) {
-    if (verdict.status === status) counts.set(verdict.reason, (counts.get(verdict.reason) ?? 0) + 1);
+  for (const { result } of cases) {
+    if (result.status === status) counts.set(result.reason, (counts.get(result.reason) ?? 0) + 1);
   }
   const [mostFrequent] = [...counts].sort(([, countA], [, countB]) => countB - countA);
   if (mostFrequent === undefined) return null;
@@ -39,14 +39,14 @@ function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): st
 
 function summaryOf(view: RunView, id: string, checks: readonly Check[]): CheckSummary {
   const cases = casesOfCheck(view, id);
-  const count = (status: ResultStatus) => cases.filter(({ verdict }) => verdict.status === status).length;
+  const count = (status: ResultStatus) => cases.filter(({ result }) => result.status === status).length;
   const counts = { pass: count('pass'), fail: count('fail'), unknown: count('unknown'), notEvaluated: count('not-evaluated') };
-  const worstStatus = mergeStatuses(cases.map(({ verdict }) => verdict.status));
+  const worstStatus = mergeStatuses(cases.map(({ result }) => result.status));
   // A failed check has no reason here, because the findings state the cause.
   if (worstStatus === 'pass' || worstStatus === 'fail') return { id, verdict: worstStatus, cells: counts, reason: null };
   if (worstStatus !== undefined) {
     const reason = commonestReason(cases, worstStatus);
-    const quotedCase = cases.find(({ verdict }) => verdict.reason === reason);
+    const quotedCase = cases.find(({ result }) => result.reason === reason);
     return { id, verdict: worstStatus, cells: counts, reason, hasRemedy: quotedCase !== undefined && hasRemedy(quotedCase, checks) };
   }
   // The check has no applicable test case. The reason is in the plan, or else in the results of its test cases.

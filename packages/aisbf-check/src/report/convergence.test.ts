@@ -10,7 +10,7 @@ import { renderTerminal } from './terminal.js';
 const shown = (node: string, ...ms: readonly (number | null)[]): JudgedCase => {
   const testCase = judged({ check: 'revocation', node }, ms.includes(null) ? 'fail' : 'pass', 'as it is');
   const changes: Json = ms.map((shownMs, index) => ({ change: ['added', 'deleted'][index] ?? '', shownMs }));
-  return { ...testCase, verdict: { ...testCase.verdict, data: { withinMs: 5000, changes } } };
+  return { ...testCase, result: { ...testCase.result, data: { withinMs: 5000, changes } } };
 };
 
 const health = judged({ check: 'node-health', node: 'n1' }, 'pass', 'it answers');

@@ -26,7 +26,7 @@ const parseMeasurement = (node: string, entry: Json): readonly Measurement[] => 
   return [{ node, change: entry['change'], ms: typeof ms === 'number' ? ms : null }];
 };
 
-function measurementsOf({ cell: { node }, verdict: { data } }: JudgedCase): readonly Measurement[] {
+function measurementsOf({ test: { node }, result: { data } }: JudgedCase): readonly Measurement[] {
   const changes = data['changes'];
   if (node === undefined || !isJsonList(changes)) return [];
   return changes.flatMap((entry) => parseMeasurement(node, entry));
@@ -37,12 +37,12 @@ export function convergenceOf(view: RunView): readonly Convergence[] {
     return view.vantages.flatMap((vantageView) =>
       convergenceOf(vantageView).map((convergence) => ({ ...convergence, vantage: vantageView.vantage })),
     );
-  const checks = [...new Set(view.cells.map(({ cell }) => cell.check))];
+  const checks = [...new Set(view.cases.map(({ test }) => test.check))];
   return checks.flatMap((check): readonly Convergence[] => {
-    const cases = casesOfCheck(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
+    const cases = casesOfCheck(view, check).filter(({ result }) => isJsonList(result.data['changes']));
     const measurements = cases.flatMap(measurementsOf);
     if (measurements.length === 0) return [];
-    const declaredLimits = cases.map(({ verdict }) => verdict.data['withinMs']);
+    const declaredLimits = cases.map(({ result }) => result.data['withinMs']);
     const withinMs = declaredLimits.find((value) => typeof value === 'number') ?? 0;
     const changes = [...new Set(measurements.map(({ change }) => change))].map((change) => ({
       change,

@@ -20,26 +20,26 @@ export interface CaseGroup {
 }
 
 export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
-  const groups = groupedBy(cases, ({ id, cell, verdict }) => {
+  const groups = groupedBy(cases, ({ id, test, result }) => {
     if (all) return id;
-    return JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]);
+    return JSON.stringify([test.check, test.node, test.entry, test.vantage, result.status, result.code]);
   });
   return [...groups.values()].flatMap((members) => (members[0] === undefined ? [] : [{ first: members[0], members }]));
 }
 
 function groupLines({ first, members }: CaseGroup, { style, width }: CasesOptions): readonly string[] {
   const more = members.length === 1 ? '' : style.dim(` and ${members.length - 1} more like it`);
-  const paint = first.verdict.status === 'fail' ? style.red : style.yellow;
+  const paint = first.result.status === 'fail' ? style.red : style.yellow;
   const indent = '    ';
   return [
-    `  ${paint(MARKS[first.verdict.status])} ${wrap(`${readableCaseId(first.id)}${more}`, width, indent.length)}`,
-    `${indent}${wrap(first.verdict.reason, width, indent.length)}`,
+    `  ${paint(MARKS[first.result.status])} ${wrap(`${readableCaseId(first.id)}${more}`, width, indent.length)}`,
+    `${indent}${wrap(first.result.reason, width, indent.length)}`,
   ];
 }
 
 function commandLines(testCase: JudgedCase, view: RunView, style: Style): readonly string[] {
   const command = repeatCommand(testCase, view);
-  const observations = testCase.verdict.evidence.map((key) => view.seen.get(key));
+  const observations = testCase.result.evidence.map((key) => view.responses.get(key));
   const tracedRequest = observations.find((observation) => observation?.traceparent !== undefined);
   return [
     // The command is never wrapped, so that it can be copied.
@@ -50,8 +50,8 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
 
 /** The counts include specs, as the grid does. The cases do not, because specs have a section of their own. */
 function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCase[]; readonly counts: string } {
-  const failed = view.cells.filter(({ verdict }) => verdict.status === 'fail');
-  const unknown = view.cells.filter(({ verdict }) => verdict.status === 'unknown');
+  const failed = view.cases.filter(({ result }) => result.status === 'fail');
+  const unknown = view.cases.filter(({ result }) => result.status === 'unknown');
   const counts = [
     ...(failed.length > 0 ? [`${plural(failed.length, 'test')} failed (${MARKS.fail})`] : []),
     ...(unknown.length > 0 ? [`${unknown.length} inconclusive (${MARKS.unknown})`] : []),

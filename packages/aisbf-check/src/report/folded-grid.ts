@@ -5,7 +5,7 @@ import { lacksSettingOrPermission } from './additions.js';
 import type { Document } from './document.js';
 import { columnOf, finishGrid, type Grid, gridMarkOf, leavesNodeUntested, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
 
-const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
+const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.result.status === 'unknown';
 
 function worstNames(
   testCases: readonly JudgedCase[],
@@ -34,14 +34,14 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
  */
 export function foldedGrid(view: RunView, document: Document, maxRows: number, maxNodes: number): Grid {
   // Test cases that only lack a setting or a permission are reported elsewhere.
-  const testCases = view.cells.filter(
-    (testCase) => leavesNodeUntested(testCase) || (testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase)),
+  const testCases = view.cases.filter(
+    (testCase) => leavesNodeUntested(testCase) || (testCase.result.status !== 'not-applicable' && !lacksSettingOrPermission(testCase)),
   );
   const suspects = suspectColumnsOf(view, document);
   const usedColumns = new Set([...testCases.map(columnOf), ...suspects]);
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));
-  const nodeOf = ({ cell }: JudgedCase) => (cell.entry === 'balancer' ? undefined : cell.node);
-  const checkOf = ({ cell }: JudgedCase) => cell.check;
+  const nodeOf = ({ test }: JudgedCase) => (test.entry === 'balancer' ? undefined : test.node);
+  const checkOf = ({ test }: JudgedCase) => test.check;
 
   // One column and one row are reserved for the folded nodes and checks.
   const worstNodes = unique([...nodes.filter((node) => suspects.includes(node)), ...worstNames(testCases, nodeOf, maxNodes)]);

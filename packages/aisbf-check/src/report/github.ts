@@ -72,7 +72,7 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
     if (findings === undefined) return false;
     return findings.every((finding) => waivedFingerprints.has(fingerprintOf(finding)));
   };
-  const failures = specFailures(view).filter(({ first, cases }) => first.verdict.status === 'fail' && !cases.every(isWaived));
+  const failures = specFailures(view).filter(({ first, cases }) => first.result.status === 'fail' && !cases.every(isWaived));
   return uniqBy(failures, ({ spec }) => spec)
     .slice(0, MAX_SPEC_ANNOTATIONS)
     .map((first) => {

@@ -29,23 +29,23 @@ const CLUSTER_COLUMN = '/cluster';
 export const SHARED_COLUMNS: readonly string[] = [BALANCER_COLUMN, CLUSTER_COLUMN];
 
 /** A test through the balancer belongs to the balancer, even if it names a node. */
-export function columnOf({ cell }: JudgedCase): string {
-  if (cell.entry === 'balancer') return BALANCER_COLUMN;
-  return cell.node ?? CLUSTER_COLUMN;
+export function columnOf({ test }: JudgedCase): string {
+  if (test.entry === 'balancer') return BALANCER_COLUMN;
+  return test.node ?? CLUSTER_COLUMN;
 }
 
 /** True if only the balancer serves the path of a spec. In an older record, such a test does not apply. */
 export const leavesNodeUntested = (testCase: JudgedCase): boolean =>
   isSpecCase(testCase) &&
-  testCase.cell.entry === 'direct' &&
-  (testCase.verdict.data['because'] === 'balancer-path' || testCase.verdict.status === 'not-applicable');
+  testCase.test.entry === 'direct' &&
+  (testCase.result.data['because'] === 'balancer-path' || testCase.result.status === 'not-applicable');
 
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
-  const status = mergeStatuses(cases.map(({ verdict }) => verdict.status));
+  const status = mergeStatuses(cases.map(({ result }) => result.status));
   const untestedCount = cases.filter(leavesNodeUntested).length;
   if (untestedCount > 0 && status !== 'fail' && status !== 'unknown') return { status: 'not-evaluated', text: `${untestedCount} untested` };
   if (status === undefined) return undefined;
-  const count = cases.filter(({ verdict }) => verdict.status === status).length;
+  const count = cases.filter(({ result }) => result.status === status).length;
   if (status === 'not-evaluated') {
     const passedCount = cases.filter(isPassedCase).length;
     return { status, text: passedCount === 0 ? 'skipped' : `${MARKS.pass} ${passedCount}, ${count} skipped` };
@@ -57,7 +57,7 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
 /** True for a comparison that a node lost to the majority, although the findings blame only other nodes for it. */
 function isOutvotedButRight(view: RunView, testCase: JudgedCase, { findings }: Document): boolean {
   if (!isOutvoted(view, testCase)) return false;
-  const { check, node, part = '' } = testCase.cell;
+  const { check, node, part = '' } = testCase.test;
   const related = findings.filter(({ checks, specs }) => checks.includes(check) && (!isSpecCase(testCase) || specs?.includes(part)));
   const blamesOtherNodes = ({ culprits }: Finding): boolean =>
     culprits.length > 0 && culprits.every(({ factor, level }) => factor === 'node' && level !== node);
@@ -87,7 +87,7 @@ export function suspectColumnsOf(view: RunView, document: Document | undefined):
   const errors = unwaived.filter(({ severity }) => severity !== 'warning');
   const suspects = (errors.length > 0 ? errors : unwaived).flatMap(({ culprits }) => culprits);
   const columns = suspects.flatMap((suspect) => columnOfSuspect(suspect) ?? []);
-  return columns.length > 0 || view.cells.some(isFailedCase) ? columns : [CLUSTER_COLUMN];
+  return columns.length > 0 || view.cases.some(isFailedCase) ? columns : [CLUSTER_COLUMN];
 }
 
 /** A suspect whose tests were withheld has no cross, so it gets one in a row of its own. */
@@ -102,7 +102,7 @@ export function finishGrid({ columns, rows }: Grid, suspects: readonly string[])
 export function gridOf(view: RunView, document?: Document): Grid {
   const suspects = suspectColumnsOf(view, document);
   const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOfCheck(view, id).length > 0);
-  const usedColumns = new Set([...view.cells.map(columnOf), ...suspects]);
+  const usedColumns = new Set([...view.cases.map(columnOf), ...suspects]);
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const rows = checks.map((check) => {
     const byColumn = groupedBy(casesOfCheck(view, check), columnOf);

@@ -15,9 +15,9 @@ const WHOLE: Partial<Cluster> = { identities, mysql: { url: secret, writeUrl: se
 const green = judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine');
 const routeGreen = judged({ check: 'route-matrix', node: 'n1', route: 'chat' }, 'pass', 'fine');
 type Judged = typeof green;
-const withResult = (testCase: Judged, result: Partial<Judged['verdict']>): Judged => ({
+const withResult = (testCase: Judged, result: Partial<Judged['result']>): Judged => ({
   ...testCase,
-  verdict: { ...testCase.verdict, ...result },
+  result: { ...testCase.result, ...result },
 });
 
 const checks = [
@@ -134,7 +134,7 @@ describe('coverage in the headline', () => {
 
 describe('exit code 2 names the check, why, and what to do', () => {
   const cache = judged({ check: 'shared-cache', node: 'n1' }, 'not-evaluated', 'the budget is used up');
-  const because = (why: string, more: Judged['verdict']['data'] = {}): Judged => withResult(cache, { data: { because: why, ...more } });
+  const because = (why: string, more: Judged['result']['data'] = {}): Judged => withResult(cache, { data: { because: why, ...more } });
 
   it.each<[string, Judged, Partial<Cluster>, string]>([
     [

@@ -52,7 +52,7 @@ const xml = renderJUnit(view, document);
 test('each test case is named by its id, in the suite of its check', () => {
   const [, ...suites] = parse(xml).testsuite;
   const names = suites.flatMap((one) => one.testcase.map(({ classname, name }) => `${classname} ${name}`));
-  expect(names).toEqual(cases.slice(0, 4).map(({ cell, id }) => `${cell.check} ${id}`));
+  expect(names).toEqual(cases.slice(0, 4).map(({ test, id }) => `${test.check} ${id}`));
   expect(parse(xml)).toMatchObject({ tests: '6', failures: '2', errors: '1', skipped: '2' });
 });
 

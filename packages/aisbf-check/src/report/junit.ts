@@ -82,31 +82,31 @@ function setPosition(testCase: TestCase, file: string, { line }: SourceLocation)
 }
 
 function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView, excuse: string | undefined): void {
-  const { verdict } = judged;
+  const { result } = judged;
   // The first evidence is the request that decided the result.
-  const [decisiveKey] = verdict.evidence;
-  const decisive = decisiveKey === undefined ? undefined : view.seen.get(decisiveKey);
-  testCase.className(judged.cell.check).name(judged.id);
+  const [decisiveKey] = result.evidence;
+  const decisive = decisiveKey === undefined ? undefined : view.responses.get(decisiveKey);
+  testCase.className(judged.test.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
   const failure = caseFailure(judged, view);
   const reason = reasonOf(judged, view);
-  fillResult(testCase, { ...verdict, reason }, failure === undefined ? reason : failureText({ ...failure, command: undefined }), excuse);
+  fillResult(testCase, { ...result, reason }, failure === undefined ? reason : failureText({ ...failure, command: undefined }), excuse);
   const sourceItem = specOrShortFormOf(judged, view);
   if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, failure?.at ?? sourceItem.at);
-  const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
+  const command = result.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
 
 function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: RunView, excuse: string | undefined): void {
-  const { id, cell, verdict } = judged;
+  const { id, test, result } = judged;
   const failure = caseFailure(judged, view);
-  testCase.className(spec.file).name(specTestName(cell));
+  testCase.className(spec.file).name(specTestName(test));
   setPosition(testCase, failure?.file ?? spec.file, failure?.at ?? spec.at);
-  testCase.time((specDataOf(verdict).latencyMs ?? 0) / 1000);
+  testCase.time((specDataOf(result).latencyMs ?? 0) / 1000);
   // Passed tests get no properties, because thousands of properties make building the file slow. Their names have the same information.
-  const properties = verdict.status === 'pass' ? {} : { id, node: cell.node, entry: cell.entry, identity: cell.identity };
+  const properties = result.status === 'pass' ? {} : { id, node: test.node, entry: test.entry, identity: test.identity };
   for (const [name, value] of Object.entries<string | undefined>(properties)) if (value !== undefined) testCase.property(name, value);
-  fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure), excuse);
+  fillResult(testCase, result, failure === undefined ? result.reason : failureText(failure), excuse);
 }
 
 function fillFinding(testCase: TestCase, finding: Finding, document: Document, excuse: string | undefined): void {
@@ -189,7 +189,7 @@ export function renderJUnit(view: RunView, document: Document, causes = causesOf
     suite.property('verdict', verdict);
     if (reason !== null) suite.property('reason', reason);
     for (const judged of casesOfCheck(view, id)) {
-      if (judged.verdict.status === 'not-applicable') continue;
+      if (judged.result.status === 'not-applicable') continue;
       const spec = specOf(judged, view);
       if (spec === undefined) fillCheckTest(suite.testCase(), judged, view, tolerated.testCase(judged));
       else fillSpecTest(suite.testCase(), judged, spec, view, tolerated.testCase(judged));

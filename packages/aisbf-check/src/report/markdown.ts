@@ -117,15 +117,15 @@ function renderUntestedChecks({ checks }: Document): string {
 
 function renderFailedCases(view: RunView): string {
   // Specs have a section of their own.
-  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
-  const failed = cases.filter(({ verdict }) => verdict.status === 'fail');
-  const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
+  const cases = view.cases.filter((testCase) => !isSpecCase(testCase));
+  const failed = cases.filter(({ result }) => result.status === 'fail');
+  const unknown = cases.filter(({ result }) => result.status === 'unknown');
   const groups = groupSimilarCases([...failed, ...unknown], /* all */ false);
   if (groups.length === 0) return '';
   const groupTexts = groups.slice(0, MAX_GROUPS).map(({ first, members }) => {
     const more = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
     const command = repeatCommand(first, view);
-    const head = `${MARKS[first.verdict.status]} ${markdownText(readableCaseId(first.id))}${more}: ${markdownText(first.verdict.reason)}`;
+    const head = `${MARKS[first.result.status]} ${markdownText(readableCaseId(first.id))}${more}: ${markdownText(first.result.reason)}`;
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
   const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { members }) => sum + members.length, 0);

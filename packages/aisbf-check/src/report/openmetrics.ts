@@ -22,15 +22,15 @@ const RESULTS: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, string>>
 
 const INCONCLUSIVE_EXIT_CODE = 2;
 
-const caseLabels = (cluster: string, { cell, factors }: JudgedCase): Record<(typeof CASE_LABELS)[number], string> => ({
+const caseLabels = (cluster: string, { test, factors }: JudgedCase): Record<(typeof CASE_LABELS)[number], string> => ({
   cluster,
-  check: cell.check,
-  node: cell.node ?? '',
-  identity: cell.identity ?? '',
-  route: cell.route ?? '',
+  check: test.check,
+  node: test.node ?? '',
+  identity: test.identity ?? '',
+  route: test.route ?? '',
   provider: factors.provider ?? '',
-  entry: cell.entry ?? '',
-  part: cell.part ?? '',
+  entry: test.entry ?? '',
+  part: test.part ?? '',
 });
 
 type Registers = [Registry<OpenMetricsContentType>];
@@ -86,9 +86,9 @@ function registerTestCaseCounts({ document: { cluster }, view }: Assessment, reg
     labelNames: ['cluster', 'check', 'node', 'result'],
     registers,
   });
-  for (const { cell, verdict } of view.cells) {
-    if (verdict.status === 'not-applicable') continue;
-    count.inc({ cluster, check: cell.check, node: cell.node ?? '', result: RESULTS[verdict.status] });
+  for (const { test, result } of view.cases) {
+    if (result.status === 'not-applicable') continue;
+    count.inc({ cluster, check: test.check, node: test.node ?? '', result: RESULTS[result.status] });
   }
 }
 
@@ -96,8 +96,8 @@ const isChatOfSpec = ({ question }: Observation): boolean =>
   question.kind === 'http' && question.step !== undefined && question.chat !== undefined && question.chat.isOtherInference === undefined;
 
 /** The first evidence is the probe that decided the result. A spec that passed has all its steps there, and its last chat decided. */
-function decisiveProbeOf({ verdict: { status, evidence } }: JudgedCase, { seen }: RunView): Observation | undefined {
-  const probes = evidence.map((key) => seen.get(key));
+function decisiveProbeOf({ result: { status, evidence } }: JudgedCase, { responses }: RunView): Observation | undefined {
+  const probes = evidence.map((key) => responses.get(key));
   const lastChat = status === 'pass' ? probes.findLast((probe) => probe !== undefined && isChatOfSpec(probe)) : undefined;
   return lastChat ?? probes[0];
 }
@@ -122,8 +122,8 @@ function registerTestCases({ document, view }: Assessment, registers: Registers)
     help: 'Duration of the probe that decided a test.',
     ...options,
   });
-  for (const testCase of view.cells) {
-    const { status } = testCase.verdict;
+  for (const testCase of view.cases) {
+    const { status } = testCase.result;
     if (status !== 'pass' && status !== 'fail') continue;
     const labels = caseLabels(document.cluster, testCase);
     passed.set(labels, status === 'pass' ? 1 : 0);

@@ -17,9 +17,9 @@ const OTHERS = [
   '::warning::by-a-node '.repeat(30),
 ].join('\n');
 
-const cell = { check: 'node-health', node: 'n2', part: OTHERS };
+const testCase = { check: 'node-health', node: 'n2', part: OTHERS };
 const view = viewOf(
-  [judged(cell, 'fail', OTHERS, ['http/n2']), judged({ check: 'latency', node: 'n2', identity: OTHERS }, 'unknown', OTHERS)],
+  [judged(testCase, 'fail', OTHERS, ['http/n2']), judged({ check: 'latency', node: 'n2', identity: OTHERS }, 'unknown', OTHERS)],
   [{ ...observed(httpRequest('n2', { path: `/${OTHERS}` })), outcome: answered(500, { detail: OTHERS }) }],
 );
 const finding = aFinding({
@@ -30,7 +30,7 @@ const finding = aFinding({
 });
 const document = buildDocument(
   view,
-  { findings: [finding], explained: new Set(), causes: [{ finding, cells: view.cells.map(({ id }) => id) }] },
+  { findings: [finding], explained: new Set(), causes: [{ finding, cases: view.cases.map(({ id }) => id) }] },
   { checks: [aCheck('node-health'), aCheck('latency')], record: `reports/${OTHERS}.ndjson` },
 );
 

@@ -83,6 +83,6 @@ test('the status line counts the tests that have ended', () => {
   const written: string[] = [];
   const { tally } = createProgress({ isTTY: true, write: (text) => written.push(text) });
   tally.planned(view.ctx.cluster, view.record.planned?.cells ?? []);
-  for (const { cell } of view.cells.slice(1)) tally.ended(cell, 'pass');
+  for (const { test } of view.cases.slice(1)) tally.ended(test, 'pass');
   expect(written.at(-1)).toContain('1 of 2 tests ended · 0 sent');
 });

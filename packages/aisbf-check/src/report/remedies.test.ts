@@ -24,11 +24,11 @@ const documentOf = (view: RunView): Document =>
 const labelsOf = (view: RunView): readonly string[] => suggestedAdditionsOf(view).map(({ label }) => label);
 
 /** A run in which one check passes, and in which `require` lists only the given check. */
-function runRequiring(id: string, check: Check, cases: RunView['cells'] = []): RunView {
+function runRequiring(id: string, check: Check, cases: RunView['cases'] = []): RunView {
   const view = viewOf([green, ...cases]);
   const ctx = { ...view.ctx, cluster: { ...view.ctx.cluster, require: [id] } };
   const { notApplicable, worstCase } = planRun([check], ctx, undefined, expect.fail);
-  const planned = { type: 'planned', cells: view.cells.map(({ cell }) => cell), notApplicable, worstCase } as const;
+  const planned = { type: 'planned', cells: view.cases.map(({ test }) => test), notApplicable, worstCase } as const;
   return { ...view, ctx, checks: [aCheck('node-health'), check], record: { ...view.record, planned } };
 }
 
@@ -54,15 +54,15 @@ describe('a skipped test case', () => {
     ['a reworded reason keeps its permission', builtIn(), lacksPermission, [], false],
     ['the words of a built-in check decide nothing', builtIn(), quotesRedis, [], true],
     ['the sentence of a custom check is still read', custom(), quotesRedis, ['redis:'], false],
-  ])('%s', (_name, check, verdict, labels, isIncomplete) => {
-    const view = runRequiring('node-health', check, [{ ...judged({ check: ID, node: 'n1' }, 'not-evaluated', ''), verdict }]);
+  ])('%s', (_name, check, result, labels, isIncomplete) => {
+    const view = runRequiring('node-health', check, [{ ...judged({ check: ID, node: 'n1' }, 'not-evaluated', ''), result }]);
     expect(labelsOf(view)).toEqual(labels);
     expect(headlineOf(documentOf(view))?.text.includes(`Incomplete: ${ID}`)).toBe(isIncomplete);
   });
 });
 
 describe('the headline', () => {
-  const skipped = { ...judged({ check: ID, node: 'n1' }, 'not-evaluated', ''), verdict: skippedForMissingSetting('redis', 'no Redis') };
+  const skipped = { ...judged({ check: ID, node: 'n1' }, 'not-evaluated', ''), result: skippedForMissingSetting('redis', 'no Redis') };
   const document = documentOf(runRequiring('node-health', builtIn(), [skipped]));
   const { coverage, checks } = document;
 

@@ -53,18 +53,18 @@ export function settingMissingForCheck({ missingSetting, why }: InapplicableChec
   return isDeclarationName(missingSetting) ? missingSetting : undefined;
 }
 
-export function settingMissingForCase({ cell, verdict }: JudgedCase, checks: readonly Check[] | undefined): DeclarationName | undefined {
-  const { missingSetting } = verdict.data;
+export function settingMissingForCase({ test, result }: JudgedCase, checks: readonly Check[] | undefined): DeclarationName | undefined {
+  const { missingSetting } = result.data;
   if (isDeclarationName(missingSetting)) return missingSetting;
-  return reportsMissingSetting(cell.check, checks) ? undefined : readLegacyReason(verdict.reason).setting;
+  return reportsMissingSetting(test.check, checks) ? undefined : readLegacyReason(result.reason).setting;
 }
 
 /** True if the reason of a skipped test says which setting or option to add. */
-export function hasRemedy({ cell, verdict: { data, reason } }: JudgedCase, checks: readonly Check[] | undefined): boolean {
+export function hasRemedy({ test, result: { data, reason } }: JudgedCase, checks: readonly Check[] | undefined): boolean {
   if (data.missingSetting !== undefined) return true;
-  if (!reportsMissingSetting(cell.check, checks)) return readLegacyReason(reason).hasRemedy;
+  if (!reportsMissingSetting(test.check, checks)) return readLegacyReason(reason).hasRemedy;
   if (data.because !== 'effect-not-allowed') return false;
   // A check that skips a test itself sets `allow`. Of those checks, only `specs` names the option in its reason.
   const wasWithheldByRunner = data.allow === undefined;
-  return wasWithheldByRunner || cell.check === 'specs';
+  return wasWithheldByRunner || test.check === 'specs';
 }

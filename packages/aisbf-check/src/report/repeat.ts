@@ -16,14 +16,14 @@ export const MAX_SHORT_COMMAND_LENGTH = 200;
 const MAX_RUNNABLE_LENGTH = 40_000;
 
 /** In a run merged from several machines, each machine (`vantage`) has its own addresses. */
-function clusterOf({ cell }: JudgedCase, view: RunView): Cluster {
-  const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === cell.vantage);
+function clusterOf({ test }: JudgedCase, view: RunView): Cluster {
+  const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === test.vantage);
   return (viewOfVantage ?? view).ctx.cluster;
 }
 
 function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): string | undefined {
   const cluster = clusterOf(judged, view);
-  const curl = (http: HttpRequest) => safeCurlCommand(view, http, { vantage: judged.cell.vantage, maxLength: MAX_RUNNABLE_LENGTH });
+  const curl = (http: HttpRequest) => safeCurlCommand(view, http, { vantage: judged.test.vantage, maxLength: MAX_RUNNABLE_LENGTH });
   switch (request.kind) {
     case 'http':
       return curl(request);
@@ -46,9 +46,9 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
   }
 }
 
-function goesToTargetOf({ to }: HttpRequest | TlsRequest, { cell }: JudgedCase): boolean {
-  if (cell.entry === 'balancer') return to.kind === 'balancer';
-  return to.kind === 'node' && to.id === cell.node;
+function goesToTargetOf({ to }: HttpRequest | TlsRequest, { test }: JudgedCase): boolean {
+  if (test.entry === 'balancer') return to.kind === 'balancer';
+  return to.kind === 'node' && to.id === test.node;
 }
 
 /** A request with a lower rank is preferred. */
@@ -61,9 +61,9 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
 
 /** Returns undefined if the test case sent nothing, or if it is not safe to repeat. */
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
-  const observations = judged.verdict.evidence.map((key) => view.seen.get(key)).filter((observation) => observation !== undefined);
+  const observations = judged.result.evidence.map((key) => view.responses.get(key)).filter((observation) => observation !== undefined);
   const requests = observations.map(({ question }) => question);
-  if (isOfEndedLab(view) && hasSpecResult(judged) && requests.length > 0) return safeRerunCommand(view, { spec: judged.cell.part ?? '' });
+  if (isOfEndedLab(view) && hasSpecResult(judged) && requests.length > 0) return safeRerunCommand(view, { spec: judged.test.part ?? '' });
   // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal
   // rank. Of a spec, only that request shows the failure.
   const candidates = hasSpecResult(judged) ? requests.slice(0, 1) : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
@@ -75,5 +75,5 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
     const command = commandOf(request, judged, view);
     if (command !== undefined && !holdsRedacted(command)) return withCacheComment(command);
   }
-  return isSpecCase(judged) && requests.length > 0 ? safeRerunCommand(view, { spec: judged.cell.part ?? '' }) : undefined;
+  return isSpecCase(judged) && requests.length > 0 ? safeRerunCommand(view, { spec: judged.test.part ?? '' }) : undefined;
 }

@@ -39,12 +39,12 @@ const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
 function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
   const casesWithResult = casesOfCheck(view, 'route-matrix').filter((testCase) => isConclusive(testCase));
-  return casesWithResult.some(({ cell }) => cell.entry === entry && routes.has(cell.route));
+  return casesWithResult.some(({ test }) => test.entry === entry && routes.has(test.route));
 }
 
 const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
-  view.cells.some(
-    (test) => test.cell.entry === entry && isConclusive(test) && specOf(test, view)?.steps.some(({ action }) => action.kind === 'chat'),
+  view.cases.some(
+    (test) => test.test.entry === entry && isConclusive(test) && specOf(test, view)?.steps.some(({ action }) => action.kind === 'chat'),
   );
 
 const countsUsage = ({ view, entry }: Traffic): boolean =>
@@ -62,7 +62,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
   {
     name: 'large requests',
     isTested: anySent(({ bodyBytes }) => bodyBytes !== undefined),
-    applies: ({ view }) => casesOfCheck(view, 'request-size').some(({ verdict }) => !isSkippedForMissingSetting(verdict)),
+    applies: ({ view }) => casesOfCheck(view, 'request-size').some(({ result }) => !isSkippedForMissingSetting(result)),
   },
   {
     name: 'long responses',

@@ -26,16 +26,16 @@ function renderNote(label: string, text: string, style: Style, width: number): s
 /** The note is omitted for a failed run, because the failure causes most of its skips. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
-  const skipped = view.cells.filter(({ verdict }) => verdict.status === 'not-evaluated');
+  const skipped = view.cases.filter(({ result }) => result.status === 'not-evaluated');
   // Other sections already list 3 kinds of skip: those for a missing setting or permission, specs, and inconclusive
   // checks.
   const unreported = skipped
     .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
-    .filter(({ cell }) => !inconclusive.some(({ check }) => check === cell.check));
-  const [firstCheck, ...otherChecks] = groupedBy(unreported, ({ cell }) => cell.check).keys();
+    .filter(({ test }) => !inconclusive.some(({ check }) => check === test.check));
+  const [firstCheck, ...otherChecks] = groupedBy(unreported, ({ test }) => test.check).keys();
   if (firstCheck === undefined) return '';
   const more = otherChecks.length === 0 ? '' : ` (also tests of ${otherChecks.join(', ')})`;
-  return renderNote('skipped', `${firstCheck}: ${unreported[0]?.verdict.reason}${more}`, style, width);
+  return renderNote('skipped', `${firstCheck}: ${unreported[0]?.result.reason}${more}`, style, width);
 }
 
 export function renderChecksWithoutResult({ checks }: Document, style: Style, width: number): string {
@@ -54,11 +54,11 @@ export function renderConvergence(view: RunView, style: Style): string {
 
 /** Mentions the test cases that passed only on a retry. They produce no finding, but the user should know about them. */
 export function renderFlaky(view: RunView, style: Style, width: number): string {
-  const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
+  const flaky = view.cases.filter(({ result }) => result.flaky === true);
   const [first] = flaky;
   if (first === undefined) return '';
   const more = flaky.length === 1 ? '' : ` (and ${flaky.length - 1} more like it)`;
-  return renderNote('flaky', `${testName(first.cell)}: ${first.verdict.reason}${more}`, style, width);
+  return renderNote('flaky', `${testName(first.test)}: ${first.result.reason}${more}`, style, width);
 }
 
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>

@@ -18,8 +18,8 @@ export class Tolerated {
     return severity === 'warning' && this.assessment.document.exitCode !== 1 ? 'warning' : undefined;
   }
 
-  testCase({ id, verdict }: JudgedCase): string | undefined {
-    if (verdict.status !== 'fail' && verdict.status !== 'unknown') return undefined;
+  testCase({ id, result }: JudgedCase): string | undefined {
+    if (result.status !== 'fail' && result.status !== 'unknown') return undefined;
     const { causes, document } = this.assessment;
     const reasons = (causes.get(id) ?? []).map((cause) => this.finding(this.#findings.get(fingerprintOf(cause)) ?? cause));
     if (reasons.length > 0 && !reasons.includes(undefined)) return reasons[0];

@@ -32,6 +32,6 @@ test('the report of a complete record does not mention truncation', () => {
 
 test('a run that was killed before it had a plan says that nothing was judged', () => {
   const { planned: _planned, ...unplanned } = record;
-  const view = { ...cut, record: unplanned, cells: [] };
+  const view = { ...cut, record: unplanned, cases: [] };
   expect(renderShort(view, documentOf(view))).toContain('killed as it started. Nothing was judged.');
 });

@@ -34,7 +34,7 @@ test.each(['shared-database', 'prefix-isolation', 'identities', 'same-user-confi
 
 test('Allure gives an unproven title to a skipped test, and to none that passed', () => {
   const { check, view } = runOf('prefix-isolation', withoutProbe);
-  const tests = view.cells.flatMap((judged) => allureCase(judged, { view, checks: [check], causes: new Map() }) ?? []);
+  const tests = view.cases.flatMap((judged) => allureCase(judged, { view, checks: [check], causes: new Map() }) ?? []);
   expect(tests.map(({ status }) => status)).toContain('passed');
   expect(tests.filter(({ name }) => name.includes(check.title))).toEqual([]);
   expect(allureGap(check, view)).toMatchObject({ name: check.title, status: 'skipped' });

@@ -7,13 +7,13 @@ import { memoizePerObject } from '../model/once.js';
 const RULED_OUT = ['not-a-caller', 'standby'];
 
 const lacksResult = (check: Check, testCase: JudgedCase): boolean =>
-  !isConclusive(testCase) && !RULED_OUT.includes(dataString(testCase, 'because') ?? '') && check.isBeyondTitle?.(testCase.cell) !== true;
+  !isConclusive(testCase) && !RULED_OUT.includes(dataString(testCase, 'because') ?? '') && check.isBeyondTitle?.(testCase.test) !== true;
 
 function reasonOf(view: RunView, check: Check): string | undefined {
   const testCases = casesOfCheck(view, check.id);
   const byReason = groupedBy(
     testCases.filter((testCase) => lacksResult(check, testCase)),
-    ({ verdict }) => verdict.reason,
+    ({ result }) => result.reason,
   );
   const [commonest] = [...byReason].sort(([, a], [, b]) => b.length - a.length);
   if (commonest !== undefined) return commonest[0];
@@ -33,7 +33,7 @@ export function whyTitleIsUnproven(view: RunView, check: Check): string | undefi
 
 /** Like {@link whyTitleIsUnproven}, but only for a check that a report of its test cases would show as wholly passed. */
 export function hiddenGapOf(view: RunView, check: Check): string | undefined {
-  const shown = casesOfCheck(view, check.id).filter(({ verdict }) => verdict.status !== 'not-applicable');
-  const looksPassed = shown.length > 0 && shown.every(({ verdict }) => verdict.status === 'pass');
+  const shown = casesOfCheck(view, check.id).filter(({ result }) => result.status !== 'not-applicable');
+  const looksPassed = shown.length > 0 && shown.every(({ result }) => result.status === 'pass');
   return looksPassed ? whyTitleIsUnproven(view, check) : undefined;
 }

@@ -6,10 +6,10 @@ import { caseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
 import { remarkOnUntestedMembers } from './untested-members.js';
 
-function remarksOn(...verdicts: readonly TestResult[]): readonly string[] {
-  const tests = verdicts.map((verdict, index): JudgedCase => {
-    const cell = { check: 'specs', part: `spec ${index}` };
-    return { id: caseId(cell), cell, factors: {}, verdict };
+function remarksOn(...results: readonly TestResult[]): readonly string[] {
+  const tests = results.map((result, index): JudgedCase => {
+    const test = { check: 'specs', part: `spec ${index}` };
+    return { id: caseId(test), test, factors: {}, result };
   });
   return remarkOnUntestedMembers(viewOf(tests));
 }

@@ -83,12 +83,12 @@ const STORE_OF_CHECK = new Map<string, Store>([
 ]);
 
 const nodeCases = (view: RunView, check: string): readonly JudgedCase[] =>
-  casesOfCheck(view, check).filter(({ cell }) => cell.node !== undefined);
+  casesOfCheck(view, check).filter(({ test }) => test.node !== undefined);
 
 export const isOverBudget = (view: RunView, testCase: JudgedCase): boolean =>
   !isConclusive(testCase) &&
-  (testCase.verdict.data['because'] === 'budget' ||
-    observationsOf(testCase, view.seen).some(({ outcome }) => outcome.kind === 'withheld' && outcome.because === 'budget'));
+  (testCase.result.data['because'] === 'budget' ||
+    observationsOf(testCase, view.responses).some(({ outcome }) => outcome.kind === 'withheld' && outcome.because === 'budget'));
 
 /** True if the check is the proof that nodes use a declared store, and no node has a result. */
 export function isStoreUntested(view: RunView, check: string): boolean {
@@ -100,18 +100,18 @@ export function isStoreUntested(view: RunView, check: string): boolean {
 function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   const cases = nodeCases(view, check);
   if (cases.length === 0) return { why: `this run skipped the check ${check}`, advice: 'run all checks' };
-  if (cases.some(({ verdict }) => verdict.data['because'] === 'replica-lags'))
+  if (cases.some(({ result }) => result.data['because'] === 'replica-lags'))
     return { why: 'mysql.url may be a replica that lags', advice: 'set convergence.withinSeconds above the lag' };
-  const ofVisit = cases.map(({ verdict }) => VISIT_OBSTACLES.get(verdict.data['visit'])).find(Boolean);
+  const ofVisit = cases.map(({ result }) => VISIT_OBSTACLES.get(result.data['visit'])).find(Boolean);
   if (ofVisit !== undefined) return ofVisit;
   const inClusterFile = store.obstacleIn(view.ctx);
   if (inClusterFile !== undefined) return inClusterFile;
   if (cases.some((testCase) => isOverBudget(view, testCase)))
     return { why: 'the budget is too small for a chat on each node', advice: 'raise it to what --plan shows' };
-  const setting = cases.map(({ verdict }) => verdict.data.missingSetting).find(isDeclarationName);
+  const setting = cases.map(({ result }) => result.data.missingSetting).find(isDeclarationName);
   if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${settingText(setting)}` };
-  if (cases.some(({ verdict: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))
-    return casesOfCheck(view, SPECS_CHECK).some(({ verdict }) => verdict.data['meaning'] === 'completed')
+  if (cases.some(({ result: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))
+    return casesOfCheck(view, SPECS_CHECK).some(({ result }) => result.data['meaning'] === 'completed')
       ? { why: 'the chats of that test failed or were not sent', advice: 'remove the cause at their provider' }
       : { why: 'none of the test chats completed', advice: 'add a spec whose route works' };
   return { why: `the check ${check} has no result`, advice: 'see its reason with diagnose --all' };

@@ -102,7 +102,7 @@ export function assessView(view: RunView, options: AssessOptions): Assessment {
 /** Returns the verdict of an assessed run for an entry point with options of its own. */
 export function settleAssessment({ view, document, causes, explained = new Set() }: Assessment, options: SettleOptions): Settlement {
   const { findings, comparison } = document;
-  const causeList = [...causes].flatMap(([id, ofCase]) => ofCase.map((finding) => ({ finding, cells: [id] })));
+  const causeList = [...causes].flatMap(([id, ofCase]) => ofCase.map((finding) => ({ finding, cases: [id] })));
   return settle({ ...options, view, checks: view.checks ?? [], findings, comparison, explained, causes: causeList });
 }
 

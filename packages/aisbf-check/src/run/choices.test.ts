@@ -93,7 +93,7 @@ describe.each(CHOICES)('$name', (choice) => {
     const { document, view } = assessed(choice, choice.declare);
     expect(document).toMatchObject({ exitCode: 0, findings: [] });
     expect(document.coverage.notCovered.map(({ area }) => area)).toContain(choice.notTested);
-    expect(view.cells.filter(({ id, verdict }) => verdict.status === 'pass' && choice.neverPassed?.test(id))).toEqual([]);
+    expect(view.cases.filter(({ id, result }) => result.status === 'pass' && choice.neverPassed?.test(id))).toEqual([]);
   });
 });
 

@@ -46,8 +46,8 @@ const allLeftOut = ({ record }: RunView): readonly string[] => record.planned?.l
 /** Returns the audits whose subject is the kind of request that failed. The stage `verify` has no control for such a request. */
 function auditsOfRequests(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
   const failed = cases.filter(isFailedCase);
-  const exchanges = httpExchanges(failed.flatMap((testCase) => observationsOf(testCase, view.seen)));
-  const expectsRefusal = ({ cell }: JudgedCase): boolean => specOf(view.ctx.cluster, cell)?.steps.some(expectedRejectionOf) === true;
+  const exchanges = httpExchanges(failed.flatMap((testCase) => observationsOf(testCase, view.responses)));
+  const expectsRefusal = ({ test }: JudgedCase): boolean => specOf(view.ctx.cluster, test)?.steps.some(expectedRejectionOf) === true;
   const audits: Readonly<Record<string, boolean>> = {
     streaming: exchanges.some(({ request }) => request.chat?.stream === true),
     'request-size': exchanges.some(({ http }) => http?.status === 413),
@@ -63,17 +63,17 @@ const SYMPTOMS: readonly string[] = ['node-drops-connections', 'every-node-drops
 
 /** True if a node rejected a token as unknown, and accepted it in another request. */
 function isRejectedOnlySometimes(view: RunView, testCase: JudgedCase): boolean {
-  const { node = '', identity } = testCase.cell;
+  const { node = '', identity } = testCase.test;
   const isAccepted = (other: JudgedCase): boolean =>
-    other.cell.identity === identity && isPassedCase(other) && (isChat(other) || isTokenProbe(other) || other.cell.check === SPECS_CHECK);
+    other.test.identity === identity && isPassedCase(other) && (isChat(other) || isTokenProbe(other) || other.test.check === SPECS_CHECK);
   return isUnknownToken(testCase) && directCasesOn(view, node).some(isAccepted);
 }
 
 /** Returns the tests that can prove a cause, or undefined if it is proven. */
 function testsToProve(cause: Cause, view: RunView): readonly string[] | undefined {
   const { id, culprits, likely, layer, pattern = 'always' } = cause.finding;
-  const cases = casesWithIds(view, cause.cells);
-  const isOfBuiltInChecks = cases.some(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) === undefined);
+  const cases = casesWithIds(view, cause.cases);
+  const isOfBuiltInChecks = cases.some(({ test }) => declaredSpecNameOf(view.ctx.cluster, test) === undefined);
   if (isOfBuiltInChecks && culprits.length === 0) return allLeftOut(view);
   if (isOfBuiltInChecks && cause.isCorrelation === true) return [...WATCH_TESTS, 'auth-matrix'];
   if (cause.isGeneral === true || SYMPTOMS.includes(id)) return WATCH_TESTS;
@@ -91,11 +91,11 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
 
 /** Whether a chat suggests that a provider fails or is slow on some node. Only equal built-in chats on each node can tell. */
 function needsControls(view: RunView, doubtful: readonly JudgedCase[]): boolean {
-  const chats = httpExchanges(view.seen.all()).filter(
+  const chats = httpExchanges(view.responses.all()).filter(
     ({ request }) => request.chat !== undefined && !request.step?.mayFailProvider && !request.testsMember,
   );
-  const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.verdict.flaky === true);
-  const lateKeys = new Set(late.flatMap((testCase) => observationsOf(testCase, view.seen)).map(({ question }) => question.key));
+  const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.result.flaky === true);
+  const lateKeys = new Set(late.flatMap((testCase) => observationsOf(testCase, view.responses)).map(({ question }) => question.key));
   return chats.some(({ request, http, lost = '', reading: { meaning } }) => {
     const hasFailed = http !== undefined && meaning.code !== 'completed' && (meaning.reachedProvider || meaning.code === 'in-cooldown');
     return hasFailed || isTimeout(lost) || meaning.failedOver === true || lateKeys.has(request.key);
@@ -109,18 +109,18 @@ export const createDoubtFinder =
   (checks: readonly Check[], { now, baseline, failOn }: AssessOptions): FindDoubt =>
   (record, results) => {
     const view = { ...judgeRecord(record, checks, contractOf, results), checks };
-    const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
-    const notPassed = view.cells.filter(({ verdict }) => verdict.status === 'fail' || verdict.status === 'unknown');
-    const hasTestedNothing = notPassed.length === 0 && !view.cells.some(({ verdict }) => verdict.status === 'pass');
+    const flaky = view.cases.filter(({ result }) => result.flaky === true);
+    const notPassed = view.cases.filter(({ result }) => result.status === 'fail' || result.status === 'unknown');
+    const hasTestedNothing = notPassed.length === 0 && !view.cases.some(({ result }) => result.status === 'pass');
     const doubts: (readonly string[] | undefined)[] = [];
     if (hasTestedNothing) doubts.push(allLeftOut(view));
     // A failed control chat fails no test case. It only keeps others from being sent.
-    const hasSkipped = view.cells.some(isSkippedForProvider) || specsUnsentAfterHang(view).length > 0;
+    const hasSkipped = view.cases.some(isSkippedForProvider) || specsUnsentAfterHang(view).length > 0;
     const { causes, explained } = notPassed.length === 0 && !hasSkipped ? NOTHING_FOUND : diagnoseFully(view, now);
     const isFailing = ({ finding }: Cause): boolean =>
       (baseline === undefined ? [finding] : applyBaseline([finding], baseline, now, { view, causes })).some((one) => failsRun(one, failOn));
     const ofCauses = causes.filter(isFailing).map((cause) => testsToProve(cause, view));
-    const unexplainedChecks = new Set(notPassed.filter(({ id }) => !explained.has(id)).map(({ cell }) => cell.check));
+    const unexplainedChecks = new Set(notPassed.filter(({ id }) => !explained.has(id)).map(({ test }) => test.check));
     doubts.push(...ofCauses, ...checks.filter(({ id }) => unexplainedChecks.has(id)).map(({ layer }) => TESTS_OF_LAYER[layer]));
     // A proven fault makes other tests flaky too.
     if (flaky.length > 0 && !ofCauses.includes(undefined)) doubts.push(WATCH_TESTS);

@@ -15,8 +15,8 @@ const onClone = once(() => assessOnItsDay(stored('node-on-other-database-server@
 const PASSED = pass('it works', []);
 
 function withResults(run: Assessment, resultOf: (testCase: JudgedCase) => Partial<TestResult>): Assessment {
-  const cells = run.view.cells.map((testCase) => ({ ...testCase, verdict: { ...testCase.verdict, ...resultOf(testCase) } }));
-  return { ...run, view: { ...run.view, cells } };
+  const cases = run.view.cases.map((testCase) => ({ ...testCase, result: { ...testCase.result, ...resultOf(testCase) } }));
+  return { ...run, view: { ...run.view, cases } };
 }
 
 const findingOf = ({ document }: Assessment) => document.findings[0] ?? expect.unreachable('the run has no finding');
@@ -31,7 +31,7 @@ test.for([
   [{ status: 'fail', code: 'no-answer' }, false],
 ] as const)('the result %j on the suspect resolves a finding of checks: %s', ([result, expected]) => {
   const suspect = findingOf(onClone()).culprits[0]?.level;
-  const later = withResults(onClone(), ({ cell }) => (cell.node === suspect ? result : PASSED));
+  const later = withResults(onClone(), ({ test }) => (test.node === suspect ? result : PASSED));
   expect(resolves(later, onClone())).toBe(expected);
 });
 
@@ -63,9 +63,9 @@ test.for([
   ['fail', { route: 'chat' }, false],
 ] as const)('beside a result %s of the same test %j on the same node, a pass counts: %s', ([status, fields, counts]) => {
   const { view } = specFails();
-  const passed = view.cells.find(({ cell }) => cell.check === 'specs') ?? expect.unreachable();
-  const other = { ...passed, cell: { ...passed.cell, ...fields }, verdict: { ...passed.verdict, status } };
-  expect(namesOf(passedTests({ ...specFails(), view: { ...view, cells: [passed, other] } })).includes('the bot replies')).toBe(counts);
+  const passed = view.cases.find(({ test }) => test.check === 'specs') ?? expect.unreachable();
+  const other = { ...passed, test: { ...passed.test, ...fields }, result: { ...passed.result, status } };
+  expect(namesOf(passedTests({ ...specFails(), view: { ...view, cases: [passed, other] } })).includes('the bot replies')).toBe(counts);
 });
 
 test('a store counts unless all its probes failed, and a built-in test is named without its node', () => {
@@ -97,6 +97,6 @@ test.for([
   ['node', 'row', ['(MySQL)']],
 ] as const)('a finding of the layer %s in the built-in test "%s" needs the stores %j', ([layer, part, stores]) => {
   const { view } = specFails();
-  const cases = view.cells.filter(({ cell }) => cell.check === 'specs' || (cell.part === part && cell.identity === 'admin'));
+  const cases = view.cases.filter(({ test }) => test.check === 'specs' || (test.part === part && test.identity === 'admin'));
   expect(namesOf(accessThatShows({ ...findingOf(specFails()), layer }, view, cases))).toEqual([...stores, '(--allow spends)']);
 });

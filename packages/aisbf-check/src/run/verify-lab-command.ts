@@ -13,12 +13,12 @@ import { declaredSpecNameOf } from '../specs/short-forms.js';
 import { casesThatShow } from './tested-again.js';
 
 /** A spec may have failed before its last step, and a check may pass on weaker evidence than that of its failure. */
-function effectsNeededBy(testCase: JudgedCase, { ctx, checks, seen }: RunView): readonly Effect[] {
-  const name = declaredSpecNameOf(ctx.cluster, testCase.cell);
+function effectsNeededBy(testCase: JudgedCase, { ctx, checks, responses }: RunView): readonly Effect[] {
+  const name = declaredSpecNameOf(ctx.cluster, testCase.test);
   const spec = ctx.cluster.specs?.find((declared) => declared.name === name);
   if (spec !== undefined) return allStepsOf(spec).map(({ effect }) => effect);
-  const used = observationsOf(testCase, seen).map(({ question }) => question.effect);
-  const alternatives = checks?.find(({ id }) => id === testCase.cell.check)?.needs(ctx) ?? [];
+  const used = observationsOf(testCase, responses).map(({ question }) => question.effect);
+  const alternatives = checks?.find(({ id }) => id === testCase.test.check)?.needs(ctx) ?? [];
   const isEnough = alternatives.some((effects) => effects.every((effect) => used.includes(effect)));
   return isEnough ? used : [...used, ...(alternatives[0] ?? [])];
 }
@@ -28,13 +28,13 @@ function gateCommand(run: Assessment, file: string, isAnonymous: boolean): strin
   const { view, document } = run;
   const failing = document.findings.filter((finding) => failsRun(finding));
   const byFinding = (failing.length > 0 ? failing : document.findings).map((finding) => casesThatShow(finding, run));
-  const specNameOf = ({ cell }: JudgedCase): string | undefined => declaredSpecNameOf(view.ctx.cluster, cell);
+  const specNameOf = ({ test }: JudgedCase): string | undefined => declaredSpecNameOf(view.ctx.cluster, test);
   const isOfSpec = (testCase: JudgedCase): boolean => specNameOf(testCase) !== undefined;
   const areSpecsEnough = byFinding.every((cases) => cases.length === 0 || (!isAnonymous && cases.some(isOfSpec)));
   const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
   const selection = areSpecsEnough
     ? uniq(cases.flatMap((testCase) => specNameOf(testCase) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
-    : ['--check', shellQuote(uniq(cases.map(({ cell }) => cell.check)).join(','))];
+    : ['--check', shellQuote(uniq(cases.map(({ test }) => test.check)).join(','))];
   const needed = cases.flatMap((testCase) => effectsNeededBy(testCase, view));
   const allow = (['spends', 'mutates'] as const).filter((effect) => needed.includes(effect));
   return toolCommand(file === DEFAULT_CLUSTER_FILE ? {} : { file }, 'gate', ...selection, ...allowOption(allow));

@@ -42,7 +42,7 @@ export interface Judged {
 /** Evaluates a stored run record with the current checks, and notes which of its probes they request. The result is cached. */
 export const judged = memoizePerObject((record: RunRecord): Judged => {
   const keys = new ProbeKeys();
-  const noted = allChecks.map((check): Check => ({ ...check, judge: (cell, ctx) => collectProbeKeys(check.judge(cell, ctx), keys) }));
+  const noted = allChecks.map((check): Check => ({ ...check, judge: (test, ctx) => collectProbeKeys(check.judge(test, ctx), keys) }));
   const { view, document } = assessOnItsDay(record, noted);
   return { record, ctx: view.ctx, document, lookedFor: keys.all };
 });

@@ -39,11 +39,11 @@ const fail = (error: unknown): never => {
 /** Simulates the runner: collects the probes that the test cases request, round by round, and lets the edits supply each response. */
 function observe(cases: readonly PlannedCase[], ctx: CheckContext, startedMs: number, edits: readonly Edit[]): readonly Observation[] {
   const byKey = new Map<string, Observation>();
-  const seen: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
+  const responses: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
   const drive = new CheckDriver();
-  for (const { check, cell } of cases) drive.add(judgeCase(check, cell, ctx));
+  for (const { check, test } of cases) drive.add(judgeCase(check, test, ctx));
   for (let round = 1; ; round++) {
-    const open = drive.advance(seen, (_, error) => fail(error));
+    const open = drive.advance(responses, (_, error) => fail(error));
     if (open.length === 0) return [...byKey.values()];
     for (const question of lowestPhase(open).flatMap((one): readonly ProbeRequest[] =>
       one.kind === 'bracket' ? [...one.stimuli, one] : [one],
@@ -72,7 +72,7 @@ export function partRecord(
     ...pick(recordedChoices(started, undefined), ['legacyChats', 'legacyReads', 'legacyLogins', 'briefChats']),
     ...(started.salt !== undefined && { salt: started.salt }),
   };
-  const { cells, notApplicable, worstCase, share } = planRun(checks, ctx, undefined, fail, shard);
+  const { cases, notApplicable, worstCase, share } = planRun(checks, ctx, undefined, fail, shard);
   const unrecordedReads = sameForSamePrompt((outcome) => outcome.kind === 'withheld' && outcome.because === 'not-asked');
   const unfinished: RunRecord = {
     started: {
@@ -84,8 +84,8 @@ export function partRecord(
       ...(shard === undefined ? {} : { shard: { ...shard, run: RUN } }),
     },
     decided,
-    planned: { type: 'planned', cells: cells.map(({ cell }) => cell), notApplicable, worstCase, ...(share === undefined ? {} : { share }) },
-    observations: observe(cells, ctx, Date.parse(started.at), [borrowed(source, rename), repeatsWord, unrecordedReads, ...edits]),
+    planned: { type: 'planned', cells: cases.map(({ test }) => test), notApplicable, worstCase, ...(share === undefined ? {} : { share }) },
+    observations: observe(cases, ctx, Date.parse(started.at), [borrowed(source, rename), repeatsWord, unrecordedReads, ...edits]),
   };
   const { at = started.at, durationMs = 0 } = source.ended ?? {};
   return { ...unfinished, ended: { type: 'run-ended', at, durationMs, spent: spentBy(unfinished) } };

@@ -14,17 +14,17 @@ const ctx = contextWithSpec('request: GET /x');
 
 export const SPEC_ON_N1: TestCase = { check: 'specs', part: 's', node: 'n1', entry: 'direct' };
 
-export const caseWith = (cell: TestCase, status: TestResult['status'], data: TestResult['data'] = {}): JudgedCase => ({
-  id: caseId(cell),
-  cell,
+export const caseWith = (test: TestCase, status: TestResult['status'], data: TestResult['data'] = {}): JudgedCase => ({
+  id: caseId(test),
+  test,
   factors: {},
-  verdict: { status, code: 'made-up', reason: 'made up', evidence: [], data },
+  result: { status, code: 'made-up', reason: 'made up', evidence: [], data },
 });
 
 /** Returns a run with only these results. Its cluster has the nodes n1 to n3, and the spec "s". */
-export function viewWith(cells: readonly JudgedCase[], cluster: Partial<Cluster> = {}, record: Partial<RunRecord> = {}): RunView {
+export function viewWith(cases: readonly JudgedCase[], cluster: Partial<Cluster> = {}, record: Partial<RunRecord> = {}): RunView {
   const { view } = diagnosed(healthy());
-  return { ...view, cells, ctx: { ...ctx, cluster: { ...ctx.cluster, ...cluster } }, record: { ...view.record, ...record } };
+  return { ...view, cases, ctx: { ...ctx, cluster: { ...ctx.cluster, ...cluster } }, record: { ...view.record, ...record } };
 }
 
 export const suspect = (factor: Suspect['factor'], level: string): Suspect => ({ factor, level });

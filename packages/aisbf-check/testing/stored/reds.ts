@@ -13,7 +13,7 @@ export interface Red extends Pick<RerunOptions, 'cluster' | 'edits'> {
   /** The name of a stored record; the default is the healthy lab. Without `edits` and `cluster` it is evaluated unchanged. */
   readonly record?: string;
   /** The id of the test case without the id of the check, such as `aisbf-3/-/-/-/-`. It may use the lab's usual names with any record. */
-  readonly cell: string;
+  readonly test: string;
   /** The default is `fail`. */
   readonly status?: TestResult['status'];
   readonly code: TestResult['code'];
@@ -24,7 +24,7 @@ export interface Red extends Pick<RerunOptions, 'cluster' | 'edits'> {
 
 function resultsOf(checks: readonly Check[], { record, cluster, edits }: Red): ReadonlyMap<string, TestResult> {
   if (record !== undefined && cluster === undefined && edits === undefined)
-    return new Map(judgeRecord(stored(record), checks, contractOf).cells.map(({ id, verdict }) => [id, verdict]));
+    return new Map(judgeRecord(stored(record), checks, contractOf).cases.map(({ id, result }) => [id, result]));
   return rerun({ checks, ...(record && { record: stored(record) }), ...(cluster && { cluster }), ...(edits && { edits }) }).results;
 }
 
@@ -33,11 +33,11 @@ function resultsOf(checks: readonly Check[], { record, cluster, edits }: Red): R
  * @param beside other checks that must run too, because this one reads their probes
  */
 export function goesRed(check: Check, reds: readonly Red[], beside: readonly Check[] = []): void {
-  test.each(reds)('$cell: $fault gives $code', (red) => {
-    const { record, cell, status = 'fail', code, data = {}, stillGreen = [] } = red;
+  test.each(reds)('$test: $fault gives $code', (red) => {
+    const { record, test, status = 'fail', code, data = {}, stillGreen = [] } = red;
     const results = resultsOf([check, ...beside], red);
     const resultOf = (id: string) => results.get(`${check.id}/${record === undefined ? id : namedIn(record, id)}`);
-    const result = resultOf(cell);
+    const result = resultOf(test);
     expect(result).toMatchObject({ status, code, data });
     // Overlapping prefixes are found in the cluster file, so that failure has no probe as evidence.
     if (status === 'fail' && code !== 'prefixes-overlap') expect(result?.evidence.length).toBeGreaterThan(0);

@@ -28,7 +28,7 @@ interface LimitViolation {
 export const limitReds = ({ code, measured, tight, wide, data }: LimitViolation): readonly Red[] => [
   {
     fault: 'a response beyond the limit',
-    cell: DIRECT,
+    test: DIRECT,
     code,
     data: { ...data, kind: 'direct', provider: 'alpha' },
     cluster: limited(tight),
@@ -36,7 +36,7 @@ export const limitReds = ({ code, measured, tight, wide, data }: LimitViolation)
   },
   {
     fault: 'a response through the balancer beyond the limit',
-    cell: '-/ops/support-private/balancer/-',
+    test: '-/ops/support-private/balancer/-',
     code,
     data: { kind: 'rotation' },
     cluster: limited(tight),
@@ -49,7 +49,7 @@ export const limitReds = ({ code, measured, tight, wide, data }: LimitViolation)
   ].map(
     ({ fault, chat, outcome }): Red => ({
       fault,
-      cell: DIRECT,
+      test: DIRECT,
       status: 'not-evaluated',
       code: 'need-missing',
       data: { chat, provider: 'alpha' },

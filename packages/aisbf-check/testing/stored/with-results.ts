@@ -14,13 +14,13 @@ export interface Given extends Partial<Pick<TestResult, 'status' | 'data' | 'evi
  * Do not simulate a fault with it: use a record of that fault, or edited responses.
  */
 export function withResults(view: RunView, given: readonly Given[]): RunView {
-  const cells = view.cells.map((judged) => {
-    const { where, status = 'fail', data, ...result } = given.findLast((override) => override.where(judged.cell)) ?? {};
+  const cases = view.cases.map((judged) => {
+    const { where, status = 'fail', data, ...result } = given.findLast((override) => override.where(judged.test)) ?? {};
     if (where === undefined) return judged;
     return withBasis(
-      { ...judged, verdict: { ...judged.verdict, ...result, status, reason: '', data: { ...judged.verdict.data, ...data } } },
-      view.seen,
+      { ...judged, result: { ...judged.result, ...result, status, reason: '', data: { ...judged.result.data, ...data } } },
+      view.responses,
     );
   });
-  return { ...view, cells };
+  return { ...view, cases };
 }

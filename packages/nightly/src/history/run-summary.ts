@@ -55,7 +55,7 @@ function exitCodeOf({ view, document }: Assessment): number {
   const { started, ended } = view.record;
   if (started.replayOf === undefined) return document.exitCode;
   // The replay of an earlier version ran only the failed tests, and each had to pass.
-  const haveAllPassed = view.cells.length > 0 && view.cells.every(({ verdict }) => verdict.status === 'pass');
+  const haveAllPassed = view.cases.length > 0 && view.cases.every(({ result }) => result.status === 'pass');
   return ended?.replayExitCode ?? (haveAllPassed ? 0 : 1);
 }
 
@@ -69,9 +69,9 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
   const isIncomplete = ended?.interrupted !== undefined || ended?.cutShort !== undefined || document.missingShards !== undefined;
-  const results = view.cells
-    .filter(({ id, verdict: { status } }) => status === 'pass' || (status === 'fail' && !isExplained(id)))
-    .map(({ id, verdict }) => ({ testCase: id, hasPassed: verdict.status === 'pass' }));
+  const results = view.cases
+    .filter(({ id, result: { status } }) => status === 'pass' || (status === 'fail' && !isExplained(id)))
+    .map(({ id, result }) => ({ testCase: id, hasPassed: result.status === 'pass' }));
   return {
     subject: clusterAndFilterOf(view.record, checks),
     at: started.at,

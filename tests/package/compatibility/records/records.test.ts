@@ -20,7 +20,7 @@ describe('records of released commits', () => {
 
   test.each(RECORDS.map((one) => [one.name, one] as const))('the cluster of %s keeps the ids of its test cases', (_, { record }) => {
     const plan = planRun(allChecks, judged(record).ctx, record.started.selection, (problem) => expect.fail(problem));
-    const today = new Set(plan.cells.map(({ cell }) => caseId(cell)));
+    const today = new Set(plan.cases.map(({ test }) => caseId(test)));
     expect(record.planned?.cells.map(releasedId).filter((id) => !today.has(id))).toEqual([]);
   });
 

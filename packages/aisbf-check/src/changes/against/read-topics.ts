@@ -84,10 +84,10 @@ function readDisabledProviders(view: RunView): RawReading {
 
 function readSchema(view: RunView): RawReading {
   // The `migration-level` check has one test case for each table, named in `part`. The case neither passes nor fails if MySQL hides the columns.
-  const hiddenTables = view.cells
-    .filter(({ cell }) => cell.check === 'migration-level')
-    .filter(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'fail')
-    .map(({ cell }) => cell.part);
+  const hiddenTables = view.cases
+    .filter(({ test }) => test.check === 'migration-level')
+    .filter(({ result }) => result.status !== 'pass' && result.status !== 'fail')
+    .map(({ test }) => test.part);
   return fromSightings(
     sightingsOf(view, 'schema')
       .filter(({ name }) => !hiddenTables.includes(name))

@@ -42,7 +42,7 @@ function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record
 
 function databaseOf(view: RunView): DatabaseIdentity | undefined {
   const { hostname, port, server_uuid, server_uid } = variablesOf(view, settingsRequest);
-  const [firstColumn] = rowsOf(view.seen.get(columnsRequest(view.ctx).key)) ?? [];
+  const [firstColumn] = rowsOf(view.responses.get(columnsRequest(view.ctx).key)) ?? [];
   // The query for the columns selects the name of the database as `s`.
   const schema = firstColumn?.['s'];
   if (hostname === undefined || port === undefined || typeof schema !== 'string') return undefined;

@@ -19,7 +19,7 @@ const tokenOwners: Topic = {
   id: 'identity',
   read: (view) =>
     view.ctx.cluster.identities.flatMap((declared) => {
-      const ownerRows = rowsOf(view.seen.get(tokenOwnerRequest(view.ctx, declared).key));
+      const ownerRows = rowsOf(view.responses.get(tokenOwnerRequest(view.ctx, declared).key));
       if (ownerRows === undefined) return [];
       const component = identityComponent(declared.id);
       const [row] = ownerRows;

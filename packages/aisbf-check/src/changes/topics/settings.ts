@@ -24,8 +24,8 @@ const fromResults =
   ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
     casesOfCheck(view, check).flatMap((result) => {
-      if (result.cell.node === undefined || result.cell.part !== part) return [];
-      return singleSighting(nodeComponent(result.cell.node), valueIn(result, view), nameIn?.(result, view));
+      if (result.test.node === undefined || result.test.part !== part) return [];
+      return singleSighting(nodeComponent(result.test.node), valueIn(result, view), nameIn?.(result, view));
     });
 
 /** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
@@ -101,7 +101,7 @@ const authentication: Topic = {
 
 const tokens: Topic = {
   id: 'tokens',
-  read: fromResults({ check: 'identities', part: 'accepted' }, yesUnless('refused'), ({ cell }) => cell.identity),
+  read: fromResults({ check: 'identities', part: 'accepted' }, yesUnless('refused'), ({ test }) => test.identity),
   compare: compareSingleValue((now, _, name) => ({
     says: `now ${now === 'yes' ? 'accepts' : 'rejects'} the token of`,
     item: name,
@@ -120,7 +120,7 @@ const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>
     casesOfCheck(view, 'request-size').flatMap((result) => {
-      const component = result.cell.node === undefined ? BALANCER : nodeComponent(result.cell.node);
+      const component = result.test.node === undefined ? BALANCER : nodeComponent(result.test.node);
       const testedSize = String(view.ctx.cluster.entry?.maxBodyBytes);
       return singleSighting(component, yesUnless('size-refused')(result, view), testedSize);
     }),

@@ -23,8 +23,8 @@ import {
 const MYSQL_USER_SETTING = settingComponent('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
-export function variablesOf({ seen }: RunView, { key }: SqlRequest): Values {
-  const rows = rowsOf(seen.get(key)) ?? [];
+export function variablesOf({ responses }: RunView, { key }: SqlRequest): Values {
+  const rows = rowsOf(responses.get(key)) ?? [];
   return Object.fromEntries(rows.map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
 }
 
@@ -64,7 +64,7 @@ const mysqlServer: Topic = {
   read(view) {
     const request = connectionsRequest('first');
     const uptime = variablesOf(view, request)['uptime'];
-    const readAt = view.seen.get(request.key)?.at;
+    const readAt = view.responses.get(request.key)?.at;
     if (uptime === undefined || readAt === undefined) return [];
     const startedAtSeconds = Math.round(Date.parse(readAt) / 1000) - Number(uptime);
     return [{ component: MYSQL, values: { value: uptime, startedAt: String(startedAtSeconds) } }];

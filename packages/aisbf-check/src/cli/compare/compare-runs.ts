@@ -31,8 +31,8 @@ const findingsNotIn = (findings: readonly Finding[], excluded: readonly Finding[
 export function compareRuns(before: Assessment, after: Assessment): Comparison {
   const [earlierFindings, laterFindings] = [before.document.findings, after.document.findings];
   const added = findingsNotIn(laterFindings, earlierFindings);
-  const [earlierCases, laterCases] = [before.view.cells, after.view.cells];
-  const earlierStatuses = new Map(earlierCases.map(({ id, verdict }) => [id, verdict.status]));
+  const [earlierCases, laterCases] = [before.view.cases, after.view.cases];
+  const earlierStatuses = new Map(earlierCases.map(({ id, result }) => [id, result.status]));
   const common = laterCases.filter(({ id }) => earlierStatuses.has(id));
   const onlyEarlierCount = earlierCases.length - common.length;
   const onlyLaterCount = laterCases.length - common.length;
@@ -48,7 +48,7 @@ export function compareRuns(before: Assessment, after: Assessment): Comparison {
     ongoing: [...laterFindings.filter((finding) => !added.includes(finding)), ...goneAnd('ongoing')],
     resolved: goneAnd('fixed', 'removed'),
     ...(untested.length > 0 && { untested }),
-    changed: common.flatMap(({ id, verdict: { status } }) => {
+    changed: common.flatMap(({ id, result: { status } }) => {
       const earlierStatus = earlierStatuses.get(id);
       return earlierStatus === undefined || earlierStatus === status ? [] : [{ id, before: earlierStatus, after: status }];
     }),

@@ -17,27 +17,27 @@ function stateOf(status: TestResult['status']): Complaint['state'] {
 }
 
 const casesOfCheck = (cases: readonly JudgedCase[], checkId: string): readonly JudgedCase[] =>
-  cases.filter(({ cell }) => cell.check === checkId);
+  cases.filter(({ test }) => test.check === checkId);
 
 function nodeComplaint(node: string, cases: readonly JudgedCase[]): Complaint {
-  const healthCases = casesOfCheck(cases, 'node-health').filter(({ cell }) => cell.node === node);
-  const failed = healthCases.find(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'not-applicable');
+  const healthCases = casesOfCheck(cases, 'node-health').filter(({ test }) => test.node === node);
+  const failed = healthCases.find(({ result }) => result.status !== 'pass' && result.status !== 'not-applicable');
   if (healthCases.length === 0) return { title: `node ${node}`, state: 'note', detail: 'not tested: it is drained' };
   return failed === undefined
     ? { title: `node ${node}`, state: 'ok', detail: 'responds to /health' }
-    : { title: `node ${node}`, state: 'problem', detail: failed.verdict.reason };
+    : { title: `node ${node}`, state: 'problem', detail: failed.result.reason };
 }
 
 /** These result codes break nothing yet, so `doctor` shows them as notes. */
 const WARNING_CODES: readonly string[] = ['certificate-expires-soon', 'tls-differs'];
 
-function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: JudgedCase['cell']) => string): readonly Complaint[] {
+function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: JudgedCase['test']) => string): readonly Complaint[] {
   return cases
-    .filter(({ verdict }) => verdict.status !== 'not-evaluated' && verdict.status !== 'not-applicable')
-    .map(({ cell, verdict }) => ({
-      title: titleOf(cell),
-      state: WARNING_CODES.includes(verdict.code) ? 'note' : stateOf(verdict.status),
-      detail: cell.check === 'clock-skew' && verdict.status === 'pass' ? 'in sync' : verdict.reason,
+    .filter(({ result }) => result.status !== 'not-evaluated' && result.status !== 'not-applicable')
+    .map(({ test, result }) => ({
+      title: titleOf(test),
+      state: WARNING_CODES.includes(result.code) ? 'note' : stateOf(result.status),
+      detail: test.check === 'clock-skew' && result.status === 'pass' ? 'in sync' : result.reason,
     }));
 }
 
@@ -56,17 +56,17 @@ function reachComplaints({ nodes, entry }: Cluster, reachCases: readonly JudgedC
   const balancesSeveralNodes = entry !== undefined && nodes.length >= 2;
   if (!balancesSeveralNodes || firstCase === undefined) return [];
   const title = 'nodes behind the balancer';
-  const reachedCount = reachCases.filter(({ verdict }) => verdict.status === 'pass').length;
+  const reachedCount = reachCases.filter(({ result }) => result.status === 'pass').length;
   const detail = `${reachedCount} of ${reachCases.length} receive requests`;
   if (reachedCount > 1) return [{ title, state: 'ok', detail }];
-  const isConclusive = reachCases.every(({ verdict }) => verdict.status === 'pass' || verdict.status === 'fail');
-  if (!isConclusive) return [{ title, state: 'note', detail: firstCase.verdict.reason }];
+  const isConclusive = reachCases.every(({ result }) => result.status === 'pass' || result.status === 'fail');
+  if (!isConclusive) return [{ title, state: 'note', detail: firstCase.result.reason }];
   return [{ title, state: 'problem', detail }];
 }
 
 /** Without this note, a rejection by an access proxy would look like a missing upstream header. */
-function accessComplaints({ seen }: RunView): readonly Complaint[] {
-  const exchanges = httpExchanges(seen.all()).filter(({ request }) => request.to.kind === 'balancer');
+function accessComplaints({ responses }: RunView): readonly Complaint[] {
+  const exchanges = httpExchanges(responses.all()).filter(({ request }) => request.to.kind === 'balancer');
   if (!areInterceptedByGateway(exchanges)) return [];
   const detail = `it returns ${exchanges[0]?.reading.status} itself to every request; if an access proxy guards it, check entry.headers`;
   return [{ title: 'balancer', state: 'note', detail }];
@@ -76,7 +76,7 @@ function accessComplaints({ seen }: RunView): readonly Complaint[] {
  * Names a test case of the `tls` check. On a node, `part` is set if the test case compares TLS versions instead of checking the
  * certificate. Without a node, `part` is the name of a neighbour.
  */
-function tlsTitle({ node, entry, part }: JudgedCase['cell']): string {
+function tlsTitle({ node, entry, part }: JudgedCase['test']): string {
   if (node !== undefined) return part === undefined ? `certificate of ${node}` : `TLS of ${node}`;
   return entry === undefined ? `certificate of neighbour ${part}` : 'certificate of the balancer';
 }
@@ -92,8 +92,8 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     resolveHostNames(cluster),
     runChecks({ cluster: readOnly, checks: [...readinessChecks, ...storeChecks, traffic], signal }),
   ]);
-  const cases = view.cells;
-  const resultOfCheck = (checkId: string): TestResult | undefined => cases.find(({ cell }) => cell.check === checkId)?.verdict;
+  const cases = view.cases;
+  const resultOfCheck = (checkId: string): TestResult | undefined => cases.find(({ test }) => test.check === checkId)?.result;
   const storeLines = storeChecks.map(({ id, title, layer }): Complaint => {
     const result = resultOfCheck(id);
     if (result !== undefined) return storeComplaint(id, title, result);
@@ -102,7 +102,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
   });
   // A missing or rejected account is reported once, even if several checks need it.
   const distinctStoreLines = storeLines.filter(({ detail }, index) => storeLines.findIndex((other) => other.detail === detail) === index);
-  const reachCases = casesOfCheck(cases, 'balancer-parity').filter(({ cell }) => cell.part === 'reach');
+  const reachCases = casesOfCheck(cases, 'balancer-parity').filter(({ test }) => test.part === 'reach');
   return [
     ...hostNameComplaints(cluster, resolutions),
     ...sameNodeComplaints(cluster, resolutions),

@@ -119,7 +119,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   *judge(_testCase, ctx) {
     const requests = mysqlReads(ctx);
     const columns = yield* missingColumns(ctx);
-    const otherFailures = (columns?.hidden ?? []).map(({ verdict }) => verdict);
+    const otherFailures = (columns?.hidden ?? []).map(({ result }) => result);
     return yield* testPermissions({
       requests,
       passReason: `${requests.length} statements succeeded`,

@@ -23,11 +23,11 @@ function* collectKeys(judging: Judging<unknown>, keys: Set<string>): Judging<voi
 export const builtInRequests = memoizePerObject((run: RunRecord): ReadonlySet<ProbeRequest> => {
   const { planned, observations } = run;
   if (planned === undefined || planned.cells.every(isBuiltIn)) return new Set(observations.map(({ question }) => question));
-  const { ctx, cells } = judgeRecord(run, allChecks, contractOf);
+  const { ctx, cases } = judgeRecord(run, allChecks, contractOf);
   const keys = new Set<string>();
   const replays = allChecks.flatMap((check) => {
-    const testCases = cells.filter(({ cell }) => cell.check === check.id);
-    return testCases.map(({ cell }) => collectKeys(judgeCase(check, cell, ctx), keys));
+    const testCases = cases.filter(({ test }) => test.check === check.id);
+    return testCases.map(({ test }) => collectKeys(judgeCase(check, test, ctx), keys));
   });
   replayRounds(replays, observations);
   // Round 0 detects the release, before any check runs.

@@ -142,7 +142,7 @@ describe('a custom check', () => {
     const record = { ...rest, planned: { ...planned, cells: [...planned.cells, { check: 'own-check', node: 'n1' }] } };
     const { text } = exported(record, [...allChecks, own]);
     const { view } = assess(recordOf(eventsOf(text)), allChecks, { now });
-    expect(view.cells.at(-1)?.verdict).toMatchObject({ status: 'fail', reason: 'n1 lacks our header' });
+    expect(view.cases.at(-1)?.result).toMatchObject({ status: 'fail', reason: 'n1 lacks our header' });
   });
 });
 
@@ -152,7 +152,7 @@ describe('an export of a merged record', () => {
   const oneRoute = ({ started }: RunRecord) => ({ routes: started.cluster.routes.filter(({ model }) => model === 'alpha/chat-model') });
   const cluster = oneRoute(healthy());
   const results = ({ view, document }: Assessment) => ({
-    cells: view.cells.map(({ id, verdict }) => [id, verdict.status, verdict.code]),
+    cases: view.cases.map(({ id, result }) => [id, result.status, result.code]),
     findings: document.findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)]),
   });
 

@@ -88,11 +88,11 @@ const isChat = (request: ProbeRequest): request is HttpRequest & { readonly chat
  * because a later step of the export filters them all. `keyOf` returns the key that a request then has.
  * @example The request of an SQL step gets the key `request-1`, the statement `removed`, and no parameters.
  */
-export function anonymousObservations({ record, cells }: RunView, ids: ReadonlySet<string>, alias: Aliases) {
+export function anonymousObservations({ record, cases }: RunView, ids: ReadonlySet<string>, alias: Aliases) {
   const requests = record.observations.map(({ question }) => question);
   const hasPublicPath = (request: ProbeRequest): boolean => request.kind === 'http' && anonymousPath(request.path, ids) === request.path;
   // In older records, the request of an item has no `step`.
-  const itemKeys = new Set(cells.flatMap(({ cell, verdict }) => (cell.check === CONSISTENCY_CHECK ? verdict.evidence : [])));
+  const itemKeys = new Set(cases.flatMap(({ test, result }) => (test.check === CONSISTENCY_CHECK ? result.evidence : [])));
   const chatsOfSpecs = requests.filter(isChat).filter(({ step }) => step !== undefined);
   const privateChatPaths = uniq(chatsOfSpecs.filter((chat) => !hasPublicPath(chat)).map(({ path }) => path));
 

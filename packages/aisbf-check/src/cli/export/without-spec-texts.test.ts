@@ -66,7 +66,7 @@ function runFrom(vantage?: string): RunRecord {
 function resultsOf(record: RunRecord) {
   const { view, document } = assess(record, allChecks, { now });
   return {
-    cases: view.cells.map(({ cell, verdict }) => [cell.node, verdict.status, verdict.code]),
+    cases: view.cases.map(({ test, result }) => [test.node, result.status, result.code]),
     findings: document.findings.map(({ id, waived }) => [id, waived !== null]),
   };
 }

@@ -79,16 +79,16 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], alias: Aliases):
   // Built-in checks read specs too, so all results are computed while the specs are intact.
   const view = judgeRecord(run, checks, contractOf);
   const { observations, keyOf } = anonymousObservations(view, clusterIds, alias);
-  const judged = view.cells.map(({ cell, verdict, repeats, attempts }): Judged => {
+  const judged = view.cases.map(({ test, result: testResult, repeats, attempts }): Judged => {
     const anonymise = (result: TestResult): TestResult =>
-      mayQuoteUser(cell, result, started.cluster)
+      mayQuoteUser(test, result, started.cluster)
         ? anonymousResult(result, alias, keyOf)
         : { ...result, reason: replaceNames(result.reason), evidence: result.evidence.map(keyOf) };
-    const event: Judged = { type: 'judged', cell: caseId(anonymousCase(cell, alias)), verdict: anonymise(verdict) };
+    const event: Judged = { type: 'judged', cell: caseId(anonymousCase(test, alias)), verdict: anonymise(testResult) };
     return repeats && attempts ? { ...event, repeats: repeats.map(anonymise), attempts } : event;
   });
 
-  const newIds = new Map(view.cells.map(({ id, cell }) => [id, caseId(anonymousCase(cell, alias))]));
+  const newIds = new Map(view.cases.map(({ id, test }) => [id, caseId(anonymousCase(test, alias))]));
   const renameIds = (ids: readonly CaseId[]): readonly CaseId[] => ids.flatMap((id) => newIds.get(id) ?? []);
   // A spec cannot be repeated without its texts, so its stored result has the repeats.
   const keepsId = (id: CaseId): boolean => newIds.get(id) === id;
@@ -97,7 +97,7 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], alias: Aliases):
     started: { ...started, cluster, ...(selection && { selection }) },
     ...(planned && { planned: anonymousPlan(planned, alias) }),
     observations,
-    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter(keepsId) })) }),
+    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cases: event.cells.filter(keepsId) })) }),
     judged,
     ...(ended && { ended: anonymousEnd(ended, replaceNames, renameIds) }),
   };

@@ -67,7 +67,7 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
     makeFolder(folder);
     keepOutOfGit(folder, cwd);
     await removeEarlierRun(folder);
-    for (const testCase of assessment.view.cells) {
+    for (const testCase of assessment.view.cases) {
       const allureFields = allureCase(testCase, input);
       if (allureFields !== undefined) writeResult(allureFields, allureAttachments(testCase, input));
     }

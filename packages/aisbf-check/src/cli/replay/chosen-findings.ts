@@ -20,11 +20,11 @@ export interface ChosenFinding {
 
 export const hasFilters = ({ testCase, node, via }: CaseFilters): boolean => (testCase ?? node ?? via) !== undefined;
 
-export function isWanted({ id, cell }: JudgedCase, filters: CaseFilters): boolean {
+export function isWanted({ id, test }: JudgedCase, filters: CaseFilters): boolean {
   // A test case that names a node but has no `entry` counts as direct.
-  const via = cell.entry ?? (cell.node === undefined ? undefined : 'direct');
+  const via = test.entry ?? (test.node === undefined ? undefined : 'direct');
   const matchesId = filters.testCase === undefined || filters.testCase.includes(id);
-  const matchesNode = filters.node === undefined || filters.node.some((nodeId) => nodeId === cell.node);
+  const matchesNode = filters.node === undefined || filters.node.some((nodeId) => nodeId === test.node);
   const matchesVia = filters.via === undefined || filters.via === via;
   return matchesId && matchesNode && matchesVia;
 }

@@ -32,22 +32,22 @@ export function checksToReplay(
   if (hasFindingWithoutTests && !isFilteredOrShard(started)) return { checks, skipped: [], quick: started.quick };
 
   // A built-in check reads the responses of its other test cases, and the traffic of the user's tests.
-  const isBuiltIn = ({ cell }: JudgedCase): boolean => declaredSpecNameOf(started.cluster, cell) === undefined;
+  const isBuiltIn = ({ test }: JudgedCase): boolean => declaredSpecNameOf(started.cluster, test) === undefined;
   const byFinding = chosen.map(({ finding }) => casesOfFinding(finding, recorded));
   const needsWholeRun = byFinding.some((ofFinding) => ofFinding.every(isBuiltIn));
   const ofFindings = byFinding.flat();
-  const wholeChecks = new Set(ofFindings.filter(isBuiltIn).map(({ cell }) => cell.check));
-  const tests = new Set([...cases, ...ofFindings].flatMap(({ cell }) => [testNameOf(view, cell), specNameOfCachedAnswer(cell)]));
+  const wholeChecks = new Set(ofFindings.filter(isBuiltIn).map(({ test }) => test.check));
+  const tests = new Set([...cases, ...ofFindings].flatMap(({ test }) => [testNameOf(view, test), specNameOfCachedAnswer(test)]));
   // The diagnosis rules causes out with the first stage.
-  const isControl = (testCase: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(testCase) && stageOf(testCase.cell) === 'verify';
-  const isOfFinding = ({ cell }: JudgedCase): boolean => wholeChecks.has(cell.check) || tests.has(testNameOf(view, cell));
-  const needed = view.cells.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
+  const isControl = (testCase: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(testCase) && stageOf(testCase.test) === 'verify';
+  const isOfFinding = ({ test }: JudgedCase): boolean => wholeChecks.has(test.check) || tests.has(testNameOf(view, test));
+  const needed = view.cases.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
   const nodes = nodeChangesBetween(started.cluster, cluster);
   // A removal is proven on all nodes, including the new ones.
-  const onNewNodes = needed.flatMap(({ cell }) => (cell.node === undefined ? [] : nodes.added.map(({ id }) => ({ ...cell, node: id }))));
-  const neededIds = new Set([...needed.flatMap(({ cell }) => successorsOf(cell, nodes)), ...onNewNodes].map(caseId));
+  const onNewNodes = needed.flatMap(({ test }) => (test.node === undefined ? [] : nodes.added.map(({ id }) => ({ ...test, node: id }))));
+  const neededIds = new Set([...needed.flatMap(({ test }) => successorsOf(test, nodes)), ...onNewNodes].map(caseId));
   // A short run can catch a fault that comes and goes, but cannot show its absence. `node-health` holds the observation period.
-  const needsObservation = [...cases, ...ofFindings].some(({ cell }) => stageOf(cell) === 'watch');
+  const needsObservation = [...cases, ...ofFindings].some(({ test }) => stageOf(test) === 'watch');
   return { checks: checks.flatMap((check) => (needsObservation && check.id === 'node-health' ? check : onlyCases([check], neededIds))) };
 }
 

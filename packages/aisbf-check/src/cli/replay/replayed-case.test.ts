@@ -5,12 +5,12 @@ import type { TestResult } from '../../model/test-result.js';
 import { replayedCase } from './replayed-case.js';
 import { replayText } from './run.js';
 
-const cell = { check: 'shared-cache', node: 'n3', part: 'write' };
+const testCase = { check: 'shared-cache', node: 'n3', part: 'write' };
 const judged = (result: Pick<TestResult, 'status' | 'code' | 'reason'>): JudgedCase => ({
-  id: caseId(cell),
-  cell,
+  id: caseId(testCase),
+  test: testCase,
   factors: {},
-  verdict: { evidence: [], data: {}, ...result },
+  result: { evidence: [], data: {}, ...result },
 });
 const before = judged({ status: 'fail', code: 'refused', reason: 'it was refused' });
 

@@ -12,14 +12,14 @@ export interface ReplayedCase {
 }
 
 export function replayedCase(recorded: JudgedCase, replay: JudgedCase | undefined, finding?: Finding): ReplayedCase {
-  const { id, verdict } = recorded;
+  const { id, result } = recorded;
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'this test no longer exists: compare the cluster file with the recorded one' };
-  const { status, code, reason } = replay.verdict;
+  const { status, code, reason } = replay.result;
   if (passesUnchanged(recorded, replay, finding))
     return { id, outcome: 'still-fails', why: 'its value has not changed; most nodes now have it too, and others still differ' };
   if (showsRepair(replay)) return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };
-  if (code === verdict.code) return { id, outcome: 'still-fails', why: reason };
-  return { id, outcome: 'different', why: `${reason} (before: ${verdict.reason})` };
+  if (code === result.code) return { id, outcome: 'still-fails', why: reason };
+  return { id, outcome: 'different', why: `${reason} (before: ${result.reason})` };
 }

@@ -18,10 +18,10 @@ const withFindings = (run: Assessment, ...findings: Finding[]): Assessment => ({
 
 /** Gives a test case another result and cause. Without a result, the run lacks the test case. */
 function withCase(run: Assessment, id: string, result?: Partial<TestResult>, cause?: Finding): Assessment {
-  const cells = run.view.cells
+  const cases = run.view.cases
     .filter((one) => one.id !== id || result)
-    .map((one) => (one.id === id ? { ...one, verdict: { ...one.verdict, ...result } } : one));
-  return { ...run, view: { ...run.view, cells }, causes: new Map(cause ? [...run.causes, [id, [cause]]] : run.causes) };
+    .map((one) => (one.id === id ? { ...one, result: { ...one.result, ...result } } : one));
+  return { ...run, view: { ...run.view, cases }, causes: new Map(cause ? [...run.causes, [id, [cause]]] : run.causes) };
 }
 
 const LISTING = 'same-inventory/aisbf-1/-/-/-/models';
@@ -144,6 +144,6 @@ test('an error is new only if the record has neither it nor its failures', () =>
 test('a failure without a finding is verified by its worst repeat', () => {
   const recorded = runOf({ ...podsAt(['a']), edits: [specFailsOn({})] });
   const replay = runOf({ ...podsAt(['b', 'c']), edits: [specFailsOn({ node: 'aisbf-2' })] });
-  const failures = recorded.view.cells.filter(({ id }) => id === SPEC);
+  const failures = recorded.view.cases.filter(({ id }) => id === SPEC);
   expect(verify([], failures, { recorded, replay }).cases).toMatchObject([{ id: SPEC, outcome: 'still-fails' }]);
 });

@@ -53,24 +53,24 @@ const RANK_BY_STATUS = { fail: 0, unknown: 1, 'not-evaluated': 1, 'not-applicabl
 const TARGET_FIELDS = ['node', 'identity', 'route', 'entry'] as const;
 const WORST_FIRST = ['still-fails', 'different', 'cannot-replay'] as const;
 
-function repeatOf({ cell }: JudgedCase, { replay, nodes }: Runs): JudgedCase | undefined {
-  const repeats = successorsOf(cell, nodes).map((successor) => casesWithIds(replay.view, [caseId(successor)])[0]);
-  return minBy(repeats, (repeat) => RANK_BY_STATUS[repeat?.verdict.status ?? 'unknown']);
+function repeatOf({ test }: JudgedCase, { replay, nodes }: Runs): JudgedCase | undefined {
+  const repeats = successorsOf(test, nodes).map((successor) => casesWithIds(replay.view, [caseId(successor)])[0]);
+  return minBy(repeats, (repeat) => RANK_BY_STATUS[repeat?.result.status ?? 'unknown']);
 }
 
 /** A fault can fail a built-in test before that test finds out that it cannot run on this cluster. */
-function isSkippedWhenHealthy({ cell }: JudgedCase, repeat: JudgedCase | undefined, { recorded, replay, nodes }: Runs): boolean {
-  if (cell.check === SPECS_CHECK) return false;
+function isSkippedWhenHealthy({ test }: JudgedCase, repeat: JudgedCase | undefined, { recorded, replay, nodes }: Runs): boolean {
+  if (test.check === SPECS_CHECK) return false;
   // A corrected identity, for example, has other tests on the same node.
-  const targets = successorsOf(cell, nodes);
+  const targets = successorsOf(test, nodes);
   const isOfSameTarget = (other: JudgedCase): boolean =>
-    targets.some((target) => TARGET_FIELDS.every((field) => other.cell[field] === target[field]));
-  if (repeat === undefined) return replay.view.cells.filter(isOfSameTarget).some(showsRepair);
+    targets.some((target) => TARGET_FIELDS.every((field) => other.test[field] === target[field]));
+  if (repeat === undefined) return replay.view.cases.filter(isOfSameTarget).some(showsRepair);
   if (showsRepair(repeat) || isResultOwed(repeat, replay.view)) return false;
   const { allow } = replay.view.ctx.cluster;
   const because = dataString(repeat, 'because');
   if (because === 'effect-not-allowed') return recorded.view.ctx.cluster.allow.every((effect) => allow.includes(effect));
-  return repeat.verdict.status === 'not-applicable' || because === 'not-a-caller' || isSkippedForMissingSetting(repeat.verdict);
+  return repeat.result.status === 'not-applicable' || because === 'not-a-caller' || isSkippedForMissingSetting(repeat.result);
 }
 
 /** With two faults, a test that was counted for the repaired one may go on failing because of the other. */
@@ -116,9 +116,9 @@ function missingProof({ finding, cases }: ChosenFinding, found: FindingState | u
   const missing = needed.find((test) => !areTestedAgain([test], passedTests(replay)));
   if (missing !== undefined) return `this run could not use all that the recorded one did ${missing.spec}`;
   if (recurrence !== undefined) return `it may have passed by chance: ${recurrence}`;
-  const names = new Set(cases.map(({ cell }) => testNameOf(recorded.view, cell)));
-  const open = replay.view.cells.find((test) => isUntested && isLeftOpen(test, replay) && names.has(testNameOf(replay.view, test.cell)));
-  if (open !== undefined) return `${testNameOf(replay.view, open.cell)} has no result on ${open.cell.node ?? 'the balancer'}`;
+  const names = new Set(cases.map(({ test }) => testNameOf(recorded.view, test)));
+  const open = replay.view.cases.find((test) => isUntested && isLeftOpen(test, replay) && names.has(testNameOf(replay.view, test.test)));
+  if (open !== undefined) return `${testNameOf(replay.view, open.test)} has no result on ${open.test.node ?? 'the balancer'}`;
   const { exitCode, findings } = replay.document;
   if (cases.length > 0 || exitCode === 0) return undefined;
   return `only a green run shows this repair: ${findings.find((later) => failsRun(later))?.title ?? 'this one is inconclusive'}`;
@@ -153,8 +153,8 @@ function verifyFinding(chosen: ChosenFinding, runs: Runs): Pick<Verification, 'c
 
 /** A replay has fewer tests than the record, and may name a known failure differently. So an error is new only with a new failure. */
 function newErrorsOf({ recorded, replay, nodes }: Runs): readonly Finding[] {
-  const troubled = recorded.view.cells.filter((testCase) => isFailedCase(testCase) || recorded.causes.has(testCase.id));
-  const knownIds = new Set(troubled.flatMap(({ cell }) => successorsOf(cell, nodes)).map(caseId));
+  const troubled = recorded.view.cases.filter((testCase) => isFailedCase(testCase) || recorded.causes.has(testCase.id));
+  const knownIds = new Set(troubled.flatMap(({ test }) => successorsOf(test, nodes)).map(caseId));
   const knownErrors = recorded.document.findings.filter((finding) => failsRun(finding)).map(identify);
   return replay.document.findings
     .filter((finding) => failsRun(finding) && !knownErrors.some((known) => standsFor(known, fingerprintOf(finding))))
@@ -162,7 +162,7 @@ function newErrorsOf({ recorded, replay, nodes }: Runs): readonly Finding[] {
 }
 
 function missingResultsOf({ view, standings }: Assessment, filters: CaseFilters): readonly Inconclusive[] {
-  const owed = view.cells.filter((test) => standings?.get(test.id) === 'noResult' && isResultOwed(test, view) && isWanted(test, filters));
+  const owed = view.cases.filter((test) => standings?.get(test.id) === 'noResult' && isResultOwed(test, view) && isWanted(test, filters));
   return describeMissingResults(view, view.checks ?? [], owed);
 }
 

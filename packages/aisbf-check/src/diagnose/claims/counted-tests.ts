@@ -16,24 +16,24 @@ function checkNames([first = '', ...otherNames]: readonly string[]): string {
   return `${first} and ${otherNames.length === 1 ? otherNames[0] : plural(otherNames.length, 'other check')}`;
 }
 
-function needsUser(view: RunView, { cell }: JudgedCase): boolean {
-  if (isUser(view, cell.identity)) return true;
-  return cell.node !== undefined && USER_CHECKS.some((id) => id === cell.check);
+function needsUser(view: RunView, { test }: JudgedCase): boolean {
+  if (isUser(view, test.identity)) return true;
+  return test.node !== undefined && USER_CHECKS.some((id) => id === test.check);
 }
 
 /** Whether the suspects accepted a user's token in some test. For example, a node that uses a copy of the database accepts the older tokens. */
 function acceptsSomeUser(view: RunView, suspects: Claim['finding']['culprits']): boolean {
-  const passedTokenTests = view.cells.filter(({ cell, verdict }) => cell.part === 'accepted' && verdict.status === 'pass');
+  const passedTokenTests = view.cases.filter(({ test, result }) => test.part === 'accepted' && result.status === 'pass');
   return passedTokenTests.some((testCase) => needsUser(view, testCase) && involvesSuspects(testCase, suspects));
 }
 
 /** The suspects may pass many other tests, so the words for what a finding counts must be specific. */
 export function describeCountedTests(view: RunView, cases: readonly JudgedCase[], { culprits, layer }: Claim['finding']): Counted {
-  const casesByCheck = [...groupedBy(cases, ({ cell }) => cell.check)];
+  const casesByCheck = [...groupedBy(cases, ({ test }) => test.check)];
   const checks = casesByCheck.sort(([, a], [, b]) => b.length - a.length).map(([check]) => check);
   const onlyCheck = checks.length === 1 ? checks[0] : undefined;
   if (onlyCheck === SPECS_CHECK && view.ctx.cluster.specs !== undefined) {
-    const specCount = new Set(cases.map(({ cell }) => cell.part)).size;
+    const specCount = new Set(cases.map(({ test }) => test.part)).size;
     return { noun: 'test', which: specCount === 1 ? 'of this spec' : 'of these specs', isAll: true };
   }
   const evaluatedCasesOfSuspects = checks
@@ -47,7 +47,7 @@ export function describeCountedTests(view: RunView, cases: readonly JudgedCase[]
       if (layer !== 'database') return { noun: 'request', which: 'with a user token', isAll: false };
       return { noun: 'request', which: 'that need the user database', isAll: !acceptsSomeUser(view, culprits) };
     }
-    const allUseGlobalToken = cases.every(({ cell }) => identityOf(view, cell.identity)?.kind === 'global');
+    const allUseGlobalToken = cases.every(({ test }) => identityOf(view, test.identity)?.kind === 'global');
     if (allUseGlobalToken) return { noun: 'request', which: 'with a global token' };
   }
   return { noun: 'test', which: `in ${checkNames(checks)}`, isAll };

@@ -23,29 +23,31 @@ import type { Claim } from '../rule.js';
 export const testsDeclaredRoute = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
   isChat(testCase) ||
   (isOfCheck(testCase, 'streaming') &&
-    ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.streaming === true));
+    ctx.cluster.routes.some(({ id, expect }) => id === testCase.test.route && expect.streaming === true));
 
 /** True if the run is inconclusive unless this test case has a result. */
 export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
-  testsDeclaredRoute(view, testCase) || specOf(view.ctx.cluster, testCase.cell)?.severity === 'error';
+  testsDeclaredRoute(view, testCase) || specOf(view.ctx.cluster, testCase.test)?.severity === 'error';
 
 /** True if the chat was not sent because its provider had already failed, and another failure could make the nodes suspend that provider. */
 export const isSkippedForProvider = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
+  testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
 
 const isRouteCall = ({ question }: Observation): boolean =>
   question.kind === 'http' && question.chat?.declared !== undefined && question.chat.kind !== 'direct';
 
-export function passedOnOtherTarget(view: RunView, { cell: { check, route, identity, part } }: JudgedCase): boolean {
-  const isSameTest = ({ cell }: JudgedCase): boolean =>
-    cell.check === check && cell.route === route && cell.identity === identity && cell.part === part;
-  return view.cells.filter(isSameTest).some(isPassedCase);
+export function passedOnOtherTarget(view: RunView, { test: { check, route, identity, part } }: JudgedCase): boolean {
+  const isSameTest = ({ test }: JudgedCase): boolean =>
+    test.check === check && test.route === route && test.identity === identity && test.part === part;
+  return view.cases.filter(isSameTest).some(isPassedCase);
 }
 
 /** True if a route was not called on this target to protect a member, and the same test passed on another target, or with a spare. */
 export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
   if (dataString(testCase, 'because') === 'member-down') return true;
-  return isSkippedForProvider(testCase) && observationsOf(testCase, view.seen).some(isRouteCall) && passedOnOtherTarget(view, testCase);
+  return (
+    isSkippedForProvider(testCase) && observationsOf(testCase, view.responses).some(isRouteCall) && passedOnOtherTarget(view, testCase)
+  );
 }
 
 /** A broken member of a route that works on its spare fails no test. Its claim is reported all the same, as a warning. */
@@ -70,13 +72,13 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
 export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[] {
   if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return [];
   const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
-  const targets = unique(spared.map(({ cell }) => cell.node ?? 'the balancer'));
+  const targets = unique(spared.map(({ test }) => test.node ?? 'the balancer'));
   return targets.length === 0 ? [] : [`to avoid a cooldown, some chats were not sent to ${joinNamesShort(targets)}`];
 }
 
 export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {
   const chats = directChats(view).filter((chat) => providersOf(chat).some((id) => providers.includes(id)));
-  const routeIds = chats.map(({ cell }) => cell.route).filter((id) => id !== undefined);
+  const routeIds = chats.map(({ test }) => test.route).filter((id) => id !== undefined);
   return unique(routeIds);
 }
 

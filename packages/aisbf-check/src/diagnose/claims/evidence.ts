@@ -13,12 +13,12 @@ const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(isFailed
 
 /** The groups are cached, because many findings use the same fields. */
 const caseGrouperFor = memoizePerObject((view: RunView) => {
-  const evaluatedCases = view.cells.filter(isConclusive);
+  const evaluatedCases = view.cases.filter(isConclusive);
   const cache = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
     const cached = cache.get(fields.join());
     if (cached !== undefined) return cached;
-    const groups = groupedBy(evaluatedCases, (testCase) => caseKeyBy(fields, testCase.cell));
+    const groups = groupedBy(evaluatedCases, (testCase) => caseKeyBy(fields, testCase.test));
     cache.set(fields.join(), groups);
     return groups;
   };
@@ -33,7 +33,7 @@ function areEqualButForSuspects(
 ): boolean {
   const fields = fieldsIndependentOf(suspects);
   // The kind of token is part of the request, because a global token and a user's token call different paths.
-  const requestOf = ({ cell }: JudgedCase): string => `${caseKeyBy(fields, cell)} ${isUser(view, cell.identity)}`;
+  const requestOf = ({ test }: JudgedCase): string => `${caseKeyBy(fields, test)} ${isUser(view, test.identity)}`;
   return xor(failures.map(requestOf), controls.map(requestOf)).length === 0;
 }
 
@@ -45,7 +45,7 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));
   // Failures without the suspects are usually side effects: a healthy node may read what a faulty node wrote. They count only as a fallback.
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures.filter((failure) => !isOutvoted(view, failure));
-  const groupKeys = new Set(relevantFailures.map(({ cell }) => caseKeyBy(fields, cell)));
+  const groupKeys = new Set(relevantFailures.map(({ test }) => caseKeyBy(fields, test)));
   const groups = caseGrouperFor(view)(fields);
   const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, culprits));
   const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, culprits));

@@ -26,7 +26,7 @@ export function ambiguousUnlessCalled(view: RunView, claim: Claim, errors: reado
   if (!mayPrecedeCall(errors)) return claim;
   const { culprits, rivals, severity } = claim.finding;
   const explains = casesWithIds(view, claim.explains);
-  const routes = unique(explains.filter(isFailedCase).flatMap(({ cell }) => cell.route ?? []));
+  const routes = unique(explains.filter(isFailedCase).flatMap(({ test }) => test.route ?? []));
   const ambiguous = makeClaim(claim.rule, {
     finding: { id: 'provider-down', variant: 'no-response-quoted' },
     isHarmless: severity === 'warning',

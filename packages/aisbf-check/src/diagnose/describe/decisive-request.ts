@@ -23,7 +23,7 @@ const isSuspect = ({ suspects }: Failure, node: string): boolean =>
   suspects.some(({ factor, level }) => factor === 'node' && level === node);
 
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
-  const wentThroughBalancer = failure.testCase.cell.entry === 'balancer';
+  const wentThroughBalancer = failure.testCase.test.entry === 'balancer';
   if (wentThroughBalancer) return to.kind === 'balancer';
   const namesNode = failure.suspects.some(({ factor }) => factor === 'node');
   return to.kind === 'node' && (!namesNode || isSuspect(failure, to.id));
@@ -70,11 +70,11 @@ function bracketCommand(failure: Failure, { stimuli, after }: BracketRequest): s
   return `${chatCommand}; echo; ${lookUpCommand}; # ${hint}`;
 }
 
-const requestWithKey = (view: RunView, key: string): ProbeRequest | undefined => view.seen.get(key)?.question;
+const requestWithKey = (view: RunView, key: string): ProbeRequest | undefined => view.responses.get(key)?.question;
 
 /** The run has removed its test data, so repeating the reads would show nothing. */
-const dependsOnTestData = (view: RunView, { verdict }: JudgedCase): boolean =>
-  verdict.evidence.some((key) => requestWithKey(view, key)?.effect === 'mutates');
+const dependsOnTestData = (view: RunView, { result }: JudgedCase): boolean =>
+  result.evidence.some((key) => requestWithKey(view, key)?.effect === 'mutates');
 
 function commandOf(failure: Failure, request: ProbeRequest): string | undefined {
   const withComment = (command: string | undefined, comment: string): string | undefined => command && `${command}; # ${comment}`;
@@ -103,14 +103,14 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     (testCase) => Number(!involvesSuspects(testCase, culprits)),
     (testCase) => Number(!isFailedCase(testCase)),
     // If MySQL or Redis is suspected, requests to it come before requests to nodes, because its own error says more.
-    ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),
+    ({ test }) => Number(isAboutStore && (test.node !== undefined || test.entry !== undefined)),
   ]);
-  const spec = cases.find(({ cell }) => cell.check === SPECS_CHECK)?.cell.part;
+  const spec = cases.find(({ test }) => test.check === SPECS_CHECK)?.test.part;
   if (spec !== undefined && isOfEndedLab(view)) return safeRerunCommand(view, { spec }) ?? '';
   for (const testCase of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
     // Each vantage point has its own addresses for the cluster.
-    const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
-    const [firstKey] = testCase.verdict.evidence;
+    const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.test.vantage) ?? view;
+    const [firstKey] = testCase.result.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
     // The request of a less relevant test would not show this failure.
     if (request?.kind === 'http' && !isSafeToSendByHand(view, request)) return '';
@@ -118,5 +118,5 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     if (command !== undefined && !holdsRedacted(command)) return command;
   }
   if (spec !== undefined) return safeRerunCommand(view, { spec }) ?? '';
-  return `aisbf-check explain ${shellQuote(cases[0]?.cell.check ?? id)}`;
+  return `aisbf-check explain ${shellQuote(cases[0]?.test.check ?? id)}`;
 }

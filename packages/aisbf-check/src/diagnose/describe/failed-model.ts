@@ -16,7 +16,7 @@ export function failedModelHint(view: RunView, claim: Claim, firstCheck: string)
   const model = soleModelOf(failures);
   if (model === undefined) return undefined;
   // A spec may suspect the provider of a wrong reply, which its errors in other chats do not explain.
-  const citedKeys = new Set(casesWithIds(view, claim.explains).flatMap(({ verdict }) => verdict.evidence));
+  const citedKeys = new Set(casesWithIds(view, claim.explains).flatMap(({ result }) => result.evidence));
   if (isSpecClaim(claim) && !failures.some(({ chat }) => citedKeys.has(chat.request.key))) return undefined;
   const completed = completedModelsOf(view, provider);
   const others = without(completed, model);

@@ -40,7 +40,7 @@ const specificTitle = (view: RunView, claim: Claim): string | undefined =>
 /** The lines about specs that fail for the same reason differ only in their positions. */
 function withoutRepeats(view: RunView, { explains }: Claim, facts: readonly string[]): readonly string[] {
   const failures = casesWithIds(view, explains).filter(isFailedCase);
-  const reasonsByFact = new Map(failures.map((failure) => [failureFact(failure), failure.verdict.reason]));
+  const reasonsByFact = new Map(failures.map((failure) => [failureFact(failure), failure.result.reason]));
   return uniqBy(facts, (fact) => reasonsByFact.get(fact) ?? fact);
 }
 
@@ -81,7 +81,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
       return next();
     },
     evidence: { ...evidenceOf(view, claim, withoutRepeats(view, claim, compact(facts))), ...omitUndefined({ quote }) },
-    checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.cell.check)),
+    checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.test.check)),
     ...specFailuresIn(view, claim.explains),
     waived: null,
   };

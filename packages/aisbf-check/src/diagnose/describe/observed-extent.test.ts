@@ -31,9 +31,9 @@ it('says "every test case" only if none of that check passes', () => {
     finding: { id: 'everything-fails', values: { checks: 'route-matrix' } },
     suspects: [wholeClusterSuspect],
     facts: [],
-    explains: view.cells.filter(isFailedCase),
+    explains: view.cases.filter(isFailedCase),
   });
-  const withoutPasses = { ...view, cells: view.cells.filter((testCase) => !isPassedCase(testCase)) };
+  const withoutPasses = { ...view, cases: view.cases.filter((testCase) => !isPassedCase(testCase)) };
   expect(textsOf(withObservedExtent(view, claim)).title).toBe('Tests of route-matrix fail across the cluster');
   expect(textsOf(withObservedExtent(withoutPasses, claim)).title).toBe('Every test of route-matrix fails');
 });

@@ -5,15 +5,15 @@ import { hasSuspect, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
 
 function passesOfSameChecks(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
-  const checks = new Set(failures.map(({ cell }) => cell.check));
-  return view.cells.filter((testCase) => isPassedCase(testCase) && checks.has(testCase.cell.check));
+  const checks = new Set(failures.map(({ test }) => test.check));
+  return view.cases.filter((testCase) => isPassedCase(testCase) && checks.has(testCase.test.check));
 }
 
 /** Returns the nodes on which the run saw what the title says. For the balancer, that is a test that passes directly. */
 function witnessesOf(view: RunView, claim: Claim, failures: readonly JudgedCase[]) {
-  if (hasSuspect(claim, 'entry')) return passesOfSameChecks(view, failures).map(({ cell }) => cell.node);
+  if (hasSuspect(claim, 'entry')) return passesOfSameChecks(view, failures).map(({ test }) => test.node);
   const providers = suspectsOf(claim, 'provider');
-  const failingNodes = failures.map(({ cell }) => cell.node);
+  const failingNodes = failures.map(({ test }) => test.node);
   if (providers.length === 0) return failingNodes;
   const isAboutRefusals = claim.finding.id === 'provider-unavailable';
   // A node that refused a provider for a cooldown did not call it, and so shows nothing about its error.

@@ -14,15 +14,15 @@ function standsInEveryPath(view: RunView, suspects: readonly Suspect[]): boolean
 }
 
 function failedInPart(view: RunView, testCase: JudgedCase): boolean {
-  const goesThroughBalancer = testCase.cell.entry === 'balancer';
-  const successes = httpExchanges(observationsOf(testCase, view.seen))
+  const goesThroughBalancer = testCase.test.entry === 'balancer';
+  const successes = httpExchanges(observationsOf(testCase, view.responses))
     .filter(({ request }) => (request.to.kind === 'balancer') === goesThroughBalancer)
     .map(({ http }) => http !== undefined && http.status < 300);
   return successes.includes(true) && successes.includes(false);
 }
 
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
-  const tests = unique(failures.map(({ cell }) => cell.check)).flatMap((check) => casesOfCheck(view, check));
+  const tests = unique(failures.map(({ test }) => test.check)).flatMap((check) => casesOfCheck(view, check));
   return tests.some((testCase) => involvesSuspects(testCase, suspects) && (isPassedCase(testCase) || failedInPart(view, testCase)));
 }
 

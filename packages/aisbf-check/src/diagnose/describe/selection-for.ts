@@ -15,16 +15,16 @@ export function narrowedTo<V extends RunView>(view: V, selection: Selection): V 
     const hasSelectedIdentity = identity === undefined || testCase.identity === undefined || testCase.identity === identity;
     return hasSelectedCheck && hasSelectedIdentity;
   };
-  const cells = view.cells.filter(({ cell }) => isSelected(cell));
-  if (view.vantages === undefined) return { ...view, cells };
-  return { ...view, cells, vantages: view.vantages.map((vantage) => narrowedTo(vantage, selection)) };
+  const cases = view.cases.filter(({ test }) => isSelected(test));
+  if (view.vantages === undefined) return { ...view, cases };
+  return { ...view, cases, vantages: view.vantages.map((vantage) => narrowedTo(vantage, selection)) };
 }
 
 /** Returns the checks of the failed test cases, or of all test cases if none failed. The check with the most such test cases comes first. */
 function checksOf(cases: readonly JudgedCase[]): readonly string[] {
   const relevant = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
-  const count = (check: string): number => relevant.filter(({ cell }) => cell.check === check).length;
-  return unique(relevant.map(({ cell }) => cell.check)).toSorted((a, b) => count(b) - count(a));
+  const count = (check: string): number => relevant.filter(({ test }) => test.check === check).length;
+  return unique(relevant.map(({ test }) => test.check)).toSorted((a, b) => count(b) - count(a));
 }
 
 /** Returns the narrowest selection that reproduces a finding, or else the empty one. Many findings need several checks. */

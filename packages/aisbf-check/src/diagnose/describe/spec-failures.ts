@@ -9,8 +9,8 @@ import type { TestResult } from '../../model/test-result.js';
 
 const MAX_LISTED = 4;
 
-const isFailedSpec = (testCase: JudgedCase): testCase is JudgedCase & { readonly verdict: TestResult<SpecKind> } =>
-  testCase.cell.check === SPECS_CHECK && isFailedCase(testCase);
+const isFailedSpec = (testCase: JudgedCase): testCase is JudgedCase & { readonly result: TestResult<SpecKind> } =>
+  testCase.test.check === SPECS_CHECK && isFailedCase(testCase);
 
 /** Lists the expectations of specs that these test cases did not meet. */
 export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Finding, 'unmet'> {
@@ -18,10 +18,10 @@ export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Find
   const failures = casesWithIds(view, ids)
     .filter(isFailedSpec)
     .flatMap((testCase) =>
-      (testCase.verdict.data.unmetExpectations ?? [])
+      (testCase.result.data.unmetExpectations ?? [])
         // A delay has been cleared of this machine's own pauses only if it decided the result.
         .filter(({ isLate }) => !(isLate && wasBusy) || hasCode(testCase, 'too-slow'))
-        .map((unmet) => ({ spec: testCase.cell.part ?? '', ...omit(unmet, ['isLate']) })),
+        .map((unmet) => ({ spec: testCase.test.part ?? '', ...omit(unmet, ['isLate']) })),
     );
   const groups = groupedBy(failures, ({ spec, expectation, status }) => JSON.stringify([spec, expectation, status]));
   const unmet = [...groups.values()].flatMap((group) => {

@@ -23,6 +23,6 @@ function repliesIn(observation: Observation): readonly ErrorFields[] {
 }
 
 export const storeRepliesOf = (view: RunView, cases: readonly JudgedCase[]): readonly ErrorFields[] =>
-  unique(cases.flatMap(({ verdict }) => verdict.evidence))
-    .flatMap((key) => view.seen.get(key) ?? [])
+  unique(cases.flatMap(({ result }) => result.evidence))
+    .flatMap((key) => view.responses.get(key) ?? [])
     .flatMap(repliesIn);

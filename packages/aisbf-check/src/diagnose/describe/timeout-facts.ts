@@ -10,14 +10,14 @@ import type { Claim } from '../rule.js';
 const MIN_SHARE_OF_LIMIT = 0.9;
 
 /** The evidence of test cases is not enough: it lacks the first chats with a provider. */
-function callsOfSuspects({ seen }: RunView, { finding }: Claim): readonly Observation[] {
+function callsOfSuspects({ responses }: RunView, { finding }: Claim): readonly Observation[] {
   const providers = finding.culprits.filter((suspect) => suspect.factor === 'provider').map(({ level }) => level);
   if (providers.length === 0) return [];
-  return [...seen.all()].filter(({ question }) => providers.includes(question.factors.provider ?? ''));
+  return [...responses.all()].filter(({ question }) => providers.includes(question.factors.provider ?? ''));
 }
 
 export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
-  const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
+  const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.responses));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {
     const timeout = exceededTimeout(view.ctx, observation);
     return timeout === undefined ? [] : { ...timeout, waitedFully: observation.durationMs >= MIN_SHARE_OF_LIMIT * timeout.ms };

@@ -31,7 +31,7 @@ const DIFF_LINE = /^([-+~]) (?:([^"[{].*?): )?(.*)$/s;
 function readLine(testCase: JudgedCase, line: string): ValueDifference {
   const [, sign, path = '', text = ''] = DIFF_LINE.exec(line) ?? [];
   const [, from, to] = (sign === '~' && /^(.*?) -> (.*)$/s.exec(text)) || [];
-  const item = testCase.cell.part ?? '';
+  const item = testCase.test.part ?? '';
   const member = item === 'rotations' ? memberSchema.safeParse(attempt((): unknown => JSON.parse(text))[1]).data : undefined;
   const value = member === undefined ? text : String(member.weight);
   return {
@@ -61,7 +61,7 @@ export function valueDifferencesOf(view: RunView, claim: Claim): readonly ValueD
   const all = differencesOf(view, claim);
   const comparisons = all.some(isOfSetting) ? all.filter(isOfSetting) : all;
   const groupsOf = (testCase: JudgedCase) => [dataStrings(testCase, 'nodes'), dataStrings(testCase, 'comparedWith')].toSorted().join(' ');
-  return uniqBy(comparisons, (testCase) => `${testCase.cell.part} ${groupsOf(testCase)}`).flatMap((testCase) =>
+  return uniqBy(comparisons, (testCase) => `${testCase.test.part} ${groupsOf(testCase)}`).flatMap((testCase) =>
     pairWeights(dataStrings(testCase, 'diff').map((line) => readLine(testCase, line))),
   );
 }

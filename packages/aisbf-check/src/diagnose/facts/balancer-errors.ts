@@ -13,7 +13,7 @@ import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 
 /** Returns the wrong responses that these failed test cases got through the balancer. A test case may cite correct responses too. */
 export function balancerErrorsOf(view: RunView, failures: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
-  const requestKeys = new Set(failures.flatMap(({ verdict }) => verdict.evidence));
+  const requestKeys = new Set(failures.flatMap(({ result }) => result.evidence));
   const exchanges = exchangesWith(view, 'balancer').filter(({ request }) => requestKeys.has(request.key));
   return exchanges.filter((exchange) => !isCorrectResponseOfNode(exchange));
 }

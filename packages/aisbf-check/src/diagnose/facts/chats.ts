@@ -19,8 +19,8 @@ export const chatsOf = memoizePerObject((view: RunView): readonly Exchange[] =>
 const chatsByKey = memoizePerObject((view: RunView) => new Map(chatsOf(view).map((chat) => [chat.request.key, chat])));
 
 /** Returns the chat that decided a test case, whether or not it got a response. A result cites the deciding request first. */
-export function decisiveChat(view: RunView, { verdict }: JudgedCase): Exchange | undefined {
-  const [decidingKey = ''] = verdict.evidence;
+export function decisiveChat(view: RunView, { result }: JudgedCase): Exchange | undefined {
+  const [decidingKey = ''] = result.evidence;
   return chatsByKey(view).get(decidingKey);
 }
 

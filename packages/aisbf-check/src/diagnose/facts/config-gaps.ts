@@ -83,7 +83,7 @@ function withEmptyKind(view: RunView, listings: NodeListings, absences: readonly
 }
 
 const hasCompletedChat = (view: RunView, node: string, route: string): boolean =>
-  directChatsOn(view, node).some((chat) => chat.cell.route === route && isPassedCase(chat));
+  directChatsOn(view, node).some((chat) => chat.test.route === route && isPassedCase(chat));
 
 /** Returns everything that a node needs to serve the item: the item itself and, recursively, the members that this node lists for it. */
 function itemsNeededFor(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {

@@ -40,7 +40,7 @@ const SKIP_REASONS_AFTER_FAILURE = [
  * A chat that is skipped for lack of a permission or of budget is not.
  */
 export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
-  const { status } = testCase.verdict;
+  const { status } = testCase.result;
   const ranWithoutResult = status === 'unknown';
   if (ranWithoutResult) return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
   const wasSkipped = status === 'not-evaluated';
@@ -48,7 +48,7 @@ export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
   if (hasCode(testCase, 'withheld')) return dataFieldIs(testCase, 'because', ...SKIP_REASONS_AFTER_FAILURE);
   // A missing prerequisite can also be the code itself. It is taken for the effect of a failure, with one exception: the test of whether
   // the balancer reaches a node needs a header that names the node, and a healthy balancer may not send one.
-  const testsBalancerReach = testCase.cell.part === 'reach';
+  const testsBalancerReach = testCase.test.part === 'reach';
   return hasCode(testCase, 'need-missing') && !testsBalancerReach;
 }
 
@@ -62,11 +62,11 @@ export const isStreamHiddenByDelay = (testCase: JudgedCase, delayMs: number): bo
   failedWith(testCase, 'buffered') && dataNumber(testCase, 'elsewhereMs') <= delayMs;
 
 export const casesWithoutPeerNodes = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter((testCase) => hasCode(testCase, 'inconclusive') && dataString(testCase, 'because') === 'nobody-to-compare-with');
+  view.cases.filter((testCase) => hasCode(testCase, 'inconclusive') && dataString(testCase, 'because') === 'nobody-to-compare-with');
 
 /** Returns the failed and blocked test cases of a faulty node, and those of any node that had no other node left to compare with. */
 export function casesAffectedByNode(view: RunView, node: string): readonly JudgedCase[] {
-  const reachCases = balancerReachCases(view).filter(({ cell }) => cell.node === node);
+  const reachCases = balancerReachCases(view).filter(({ test }) => test.node === node);
   const nodeCases = [...directCasesOn(view, node), ...reachCases];
   const failedOrBlocked = nodeCases.filter((testCase) => isFailedCase(testCase) || isBlockedByOtherFailure(testCase));
   return [...failedOrBlocked, ...casesWithoutPeerNodes(view)];
@@ -74,7 +74,7 @@ export function casesAffectedByNode(view: RunView, node: string): readonly Judge
 
 /** Chats are the same if they have the same route and identity. */
 const sameChatsOn = (view: RunView, node: string, chat: JudgedCase): readonly JudgedCase[] =>
-  sameChatOnEachNode(view, chat).filter(({ cell }) => cell.node === node);
+  sameChatOnEachNode(view, chat).filter(({ test }) => test.node === node);
 
 /**
  * Returns the chats through the balancer that a fault of this node explains. `matchesFault` tells whether a result is typical of the fault.
@@ -109,7 +109,7 @@ export function balancerChatsExplainedBy(
 export function failsLikeDirectChatOn(view: RunView, node: string): (chat: JudgedCase) => boolean {
   return (chat) => {
     const directFailures = sameChatsOn(view, node, chat).filter(isFailedCase);
-    return directFailures.some((failure) => failure.verdict.code === chat.verdict.code || hasCode(failure, 'no-answer'));
+    return directFailures.some((failure) => failure.result.code === chat.result.code || hasCode(failure, 'no-answer'));
   };
 }
 
@@ -154,9 +154,9 @@ function explainsFailureRate(view: RunView, faultyNodes: readonly string[], read
  * of these nodes should have written, and those that were skipped because no node wrote one.
  */
 export function cacheReadsDependingOn(view: RunView, nodes: readonly string[]): readonly JudgedCase[] {
-  const reads = casesOfCheck(view, 'shared-cache').filter(({ cell }) => cell.part === 'read');
+  const reads = casesOfCheck(view, 'shared-cache').filter(({ test }) => test.part === 'read');
   return reads.filter((read) => {
-    const hadNoWriter = read.verdict.status === 'not-evaluated' && hasCode(read, 'need-missing');
+    const hadNoWriter = read.result.status === 'not-evaluated' && hasCode(read, 'need-missing');
     const missedEntry = failedWith(read, 'not-served-from-cache') && nodes.includes(dataString(read, 'writer') ?? '');
     return hadNoWriter || missedEntry;
   });

@@ -14,7 +14,7 @@ function failingWhere(where: (factors: Factors) => boolean): readonly string[] {
     checks: checksNamed('route-matrix'),
     edits: [instead(chats, answered(500, { detail: 'Connection error.' }))],
   });
-  expect(view.cells.some(({ verdict }) => verdict.code === 'upstream-failed')).toBe(true);
+  expect(view.cases.some(({ result }) => result.code === 'upstream-failed')).toBe(true);
   const failing = providerControlsOf(view).filter(({ outcome }) => typeof outcome === 'object');
   return [...new Set(failing.map(({ provider }) => provider))];
 }
@@ -48,7 +48,7 @@ test.each([
     const lost = { kind: 'unanswered', class: 'headers-timeout', message: '' } as const;
     const testCase = judged({ check: 'node-health', node: 'n1' }, 'unknown', '', [chat.key]);
     const view = viewOf(
-      [{ ...testCase, verdict: { ...testCase.verdict, code } }],
+      [{ ...testCase, result: { ...testCase.result, code } }],
       [{ ...observed(chat), outcome: lost, durationMs: 11_000 }],
     );
     const failing = providerControlsOf(view).filter(({ outcome }) => typeof outcome === 'object');

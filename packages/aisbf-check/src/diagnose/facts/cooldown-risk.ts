@@ -31,7 +31,7 @@ const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
   for (const exchange of sortBy(sentExchanges(view), ['toMs'])) {
     const { request, http, tookMs } = exchange;
     if (http !== undefined) guard.recordResponse(destinationName(request.to));
-    const outcome = view.seen.get(request.key)?.outcome;
+    const outcome = view.responses.get(request.key)?.outcome;
     if (request.chat === undefined || outcome === undefined) continue;
     const isLate = tookMs > (request.chat.lateAfterMs ?? Number.POSITIVE_INFINITY);
     const result = chatResultOf(request, outcome, isLate);
@@ -43,7 +43,7 @@ const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
 /** True if a report may offer the request as a command. That excludes a chat that the run withheld, or would withhold now. */
 export function isSafeToSendByHand(view: RunView, request: HttpRequest): boolean {
   if (request.chat === undefined) return true;
-  if (view.seen.get(request.key)?.outcome.kind === 'withheld') return false;
+  if (view.responses.get(request.key)?.outcome.kind === 'withheld') return false;
   return guardAfterRun(view).allowsByHand(request, nodesThatMayServe(view, request));
 }
 

@@ -33,7 +33,7 @@ function findingsWith(to: Where, atMs: number): readonly string[] {
     sentAt(http({ node, path: '/version' }), BACK_MS),
   ];
   const { view, findings } = diagnosedRerun({ checks, edits });
-  expect(view.cells.some(({ cell, verdict }) => cell.check === 'streaming' && verdict.code === 'garbage')).toBe(true);
+  expect(view.cases.some(({ test, result }) => test.check === 'streaming' && result.code === 'garbage')).toBe(true);
   return findings.map(({ id }) => id);
 }
 

@@ -26,7 +26,7 @@ export function isCutByOutage(view: RunView, testCase: JudgedCase, node: string 
 }
 
 /** Returns when each request that the result cites ended, in milliseconds since the run began. */
-export function requestEndTimesOf(view: RunView, { verdict }: JudgedCase): readonly number[] {
-  const observations = verdict.evidence.flatMap((key) => view.seen.get(key) ?? []);
+export function requestEndTimesOf(view: RunView, { result }: JudgedCase): readonly number[] {
+  const observations = result.evidence.flatMap((key) => view.responses.get(key) ?? []);
   return observations.map(({ atMs, durationMs }) => atMs + durationMs);
 }

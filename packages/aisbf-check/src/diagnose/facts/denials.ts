@@ -38,7 +38,7 @@ export const isOutsideTokenScope = (view: RunView, testCase: JudgedCase): boolea
 
 /** Returns the permission for whose lack a node denied the request, if the run has read from MySQL that the caller has it. */
 export function wronglyDeniedPermission(view: RunView, testCase: JudgedCase): 'role admin' | 'scope api' | 'scope mcp' | undefined {
-  const { identity } = testCase.cell;
+  const { identity } = testCase.test;
   switch (denialOfCase(view, testCase)) {
     case 'role-lacks-admin':
       return isAdminInMysql(view, identity) ? 'role admin' : undefined;

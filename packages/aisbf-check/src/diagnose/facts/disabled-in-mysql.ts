@@ -8,7 +8,7 @@ import type { RunView } from '../../judge/run-view.js';
  * @example
  * The table `provider_manual_disabled` has a row for beta that belongs to no user. The result is `['beta']`.
  */
-export function disabledInMysql({ ctx, seen: observations }: RunView): readonly string[] {
+export function disabledInMysql({ ctx, responses: observations }: RunView): readonly string[] {
   const query = disabledByHandRequest(ctx);
   if (query === undefined) return [];
   const outcome = observations.get(query.key)?.outcome;

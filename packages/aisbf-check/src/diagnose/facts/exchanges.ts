@@ -10,7 +10,7 @@ import { memoizePerObject } from '../../model/once.js';
 // a provider, a store, or a gateway (the balancer, or a proxy in front of a node).
 
 /** Returns every HTTP request that the run sent, whether or not it got a response. */
-export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
+export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.responses.all()));
 
 /**
  * Keeps the exchanges that are attributable: they have a response whose author can be recognised. That excludes a response to HEAD, which
@@ -22,7 +22,7 @@ function attributableExchanges(observations: Iterable<Observation>): readonly Ex
 }
 
 const exchangesByTarget = memoizePerObject((view: RunView) => {
-  const oldestFirst = attributableExchanges(view.seen.all()).toSorted((a, b) => a.fromMs - b.fromMs);
+  const oldestFirst = attributableExchanges(view.responses.all()).toSorted((a, b) => a.fromMs - b.fromMs);
   return groupedBy(oldestFirst, ({ request }) => destinationName(request.to));
 });
 
@@ -30,9 +30,9 @@ const exchangesByTarget = memoizePerObject((view: RunView) => {
 export const exchangesWith = (view: RunView, target: string): readonly ExchangeWithResponse[] => exchangesByTarget(view).get(target) ?? [];
 
 /** Returns the exchange that decided a test case (the first that its result cites), if it has an attributable response. */
-export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): ExchangeWithResponse | undefined {
+export function decisiveExchange(view: RunView, { result: { evidence } }: JudgedCase): ExchangeWithResponse | undefined {
   const [decidingKey = ''] = evidence;
-  const observation = view.seen.get(decidingKey);
+  const observation = view.responses.get(decidingKey);
   return observation === undefined ? undefined : attributableExchanges([observation])[0];
 }
 

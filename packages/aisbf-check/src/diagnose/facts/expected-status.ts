@@ -61,8 +61,8 @@ export function isHealthyResponse(view: RunView, { request, http }: Exchange): b
 
 /** Returns the key of the request that decided each passed test case. A result cites that request first. */
 const passedRequestKeys = memoizePerObject((view: RunView) => {
-  const passedCases = view.cells.filter(isPassedCase);
-  return new Set(passedCases.map(({ verdict }) => verdict.evidence[0]));
+  const passedCases = view.cases.filter(isPassedCase);
+  return new Set(passedCases.map(({ result }) => result.evidence[0]));
 });
 
 /** Parsing a chat's body with this schema keeps only `model` and `stream`. That drops the prompt, which differs in every chat. */

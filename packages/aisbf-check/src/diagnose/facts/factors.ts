@@ -33,10 +33,10 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
     case 'route':
     case 'entry':
     case 'vantage':
-      return toList(testCase.cell[factor]);
+      return toList(testCase.test[factor]);
     case 'spec':
       // `part` tells the test cases of one check apart, and here it holds the spec's name.
-      return toList(testCase.cell.part);
+      return toList(testCase.test.part);
     case 'provider':
       return providersOf(testCase);
     case 'environment':
@@ -66,7 +66,7 @@ const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly (string | undefined)[] = ['declared
 function environmentOf(testCase: JudgedCase): string | undefined {
   const namedByResult = dataString(testCase, 'environment');
   if (namedByResult !== undefined) return namedByResult;
-  const { check, part } = testCase.cell;
+  const { check, part } = testCase.test;
   // Most parts of this check are about our own database.
   if (check === 'shared-database') return testCase.factors.environment;
   return PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part) ? undefined : part;

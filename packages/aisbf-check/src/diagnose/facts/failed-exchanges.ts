@@ -21,7 +21,7 @@ export function isLostAtGateway({ request, http, lost, reading }: Exchange): boo
 }
 
 const keysOfFailures = memoizePerObject(
-  (view: RunView) => new Set(view.cells.filter(isFailedCase).map(({ verdict }) => verdict.evidence[0])),
+  (view: RunView) => new Set(view.cases.filter(isFailedCase).map(({ result }) => result.evidence[0])),
 );
 
 /** A node's own 4xx is a success unless it failed a test, because many requests of a run are invalid on purpose. */

@@ -18,13 +18,13 @@ import { wasRefusedForCooldown } from './missing-results.js';
 export function unreportedFailures(view: RunView, diagnosis: Diagnosis): readonly Observation[] {
   if (diagnosis.findings.some(mayExplainAnyFailure)) return [];
   // This leaves out most requests of the tests that the user wrote, because those may provoke errors on purpose.
-  const probes = [...generalEvidenceIn(view.seen).all()];
+  const probes = [...generalEvidenceIn(view.responses).all()];
   const failures = probes.filter((probe) => isFailedProbe(probe) && !failsOnHealthyCluster(view, probe));
   if (failures.length === 0) return [];
 
-  const { cells: testCases } = view;
+  const { cases: testCases } = view;
   const coveredCases = testCases.filter((testCase) => isReported(view, diagnosis, testCase) || passedWithExpectedError(view, testCase));
-  const coveredProbeKeys = new Set(coveredCases.flatMap(({ verdict }) => verdict.evidence));
+  const coveredProbeKeys = new Set(coveredCases.flatMap(({ result }) => result.evidence));
   const suspects = diagnosis.findings.flatMap(({ culprits }) => culprits);
   const involvesSuspect = (failure: Observation): boolean => suspects.some((suspect) => mayHaveCaused(suspect, failure));
   return failures.filter((failure) => !coveredProbeKeys.has(failure.question.key) && !involvesSuspect(failure));
@@ -71,7 +71,7 @@ function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagno
 }
 
 export const passedWithExpectedError = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
-  isPassedCase(testCase) && ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.status !== 200);
+  isPassedCase(testCase) && ctx.cluster.routes.some(({ id, expect }) => id === testCase.test.route && expect.status !== 200);
 
 /** Suspects of other kinds than these, such as a route, account for no probe. */
 function mayHaveCaused({ factor, level: name }: Suspect, { question: request, outcome }: Observation): boolean {

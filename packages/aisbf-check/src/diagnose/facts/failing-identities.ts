@@ -15,7 +15,7 @@ import { errorTextOf } from './stated-error.js';
  */
 export const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
   // Only the chats that bypassed the balancer, and that either passed or failed, are compared.
-  const chats = directChats(view).filter((chat) => isConclusive(chat) && chat.cell.identity !== undefined);
+  const chats = directChats(view).filter((chat) => isConclusive(chat) && chat.test.identity !== undefined);
   const sometimesPassing = identitiesOf(chats.filter(isPassedCase));
   const neverPassing = identitiesOf(chats).filter((identity) => !sometimesPassing.includes(identity));
   // Without a passing identity, nothing shows that the identity makes a difference.
@@ -33,10 +33,10 @@ export const alwaysFailingIdentities = memoizePerObject((view: RunView): Readonl
   return new Set(usersFailAsGroup ? [...failingUsers, ...failingWithSeveralProviders] : failingWithSeveralProviders);
 });
 
-const identitiesOf = (chats: readonly JudgedCase[]): readonly string[] => unique(chats.flatMap(({ cell }) => cell.identity ?? []));
+const identitiesOf = (chats: readonly JudgedCase[]): readonly string[] => unique(chats.flatMap(({ test }) => test.identity ?? []));
 
 const chatsSentBy = (identities: readonly string[], chats: readonly JudgedCase[]): readonly JudgedCase[] =>
-  chats.filter(({ cell }) => identities.includes(cell.identity ?? ''));
+  chats.filter(({ test }) => identities.includes(test.identity ?? ''));
 
 const reachSeveralProviders = (chats: readonly JudgedCase[]): boolean => new Set(chats.flatMap(providersOf)).size > 1;
 

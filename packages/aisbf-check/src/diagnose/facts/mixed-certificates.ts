@@ -41,7 +41,7 @@ const hasSoundHandshake = (view: RunView, name: string): boolean =>
 export function mixedAddresses(view: RunView): readonly MixedAddress[] {
   if (!sentExchanges(view).some(({ lost }) => lost === 'tls')) return [];
   return [...groupedBy(sentExchanges(view), ({ request }) => destinationName(request.to))].flatMap(([name, exchanges]) => {
-    const [first, ...others] = exchanges.flatMap(({ request: { key } }) => rejectionsOf(key, view.seen.get(key)?.outcome));
+    const [first, ...others] = exchanges.flatMap(({ request: { key } }) => rejectionsOf(key, view.responses.get(key)?.outcome));
     const to = exchanges[0]?.request.to;
     if (first === undefined || to === undefined) return [];
     const hasWorked = exchanges.some(({ http }) => http !== undefined) || hasSoundHandshake(view, name);

@@ -46,13 +46,13 @@ function isInDatabase(view: RunView, id: string | undefined): boolean {
  * The test that a node accepts the token of the user alice has `{ byCheck: [], byToken: ['mysql'] }`.
  * A test case of `redis-health` has `{ byCheck: ['redis'], byToken: [] }`.
  */
-export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
-  const testedStore = STORE_OF_CHECK.get(cell.check);
-  const requests = verdict.evidence.flatMap((requestKey) => view.seen.get(requestKey)?.question ?? []);
+export function neededStores(view: RunView, { test, result }: JudgedCase): NeededStores {
+  const testedStore = STORE_OF_CHECK.get(test.check);
+  const requests = result.evidence.flatMap((requestKey) => view.responses.get(requestKey)?.question ?? []);
   const componentsOnPath = requests.flatMap((request) => pathOf(request));
   const probedStores = componentsOnPath.filter(({ kind }) => kind === 'store').map(({ id }) => id);
   return {
     byCheck: unique(testedStore === undefined ? probedStores : [testedStore, ...probedStores]),
-    byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [],
+    byToken: isInDatabase(view, test.identity) ? ['mysql'] : [],
   };
 }

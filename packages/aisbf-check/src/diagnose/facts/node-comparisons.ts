@@ -21,9 +21,9 @@ import { areNodeSpecificFailures } from './partial-failures.js';
 // belongs to one node, to the balancer or to the whole cluster.
 
 /** The key is equal for the same test case on any node, and through the balancer. `part` tells the tests of one check apart. */
-const keyWithoutNode = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
+const keyWithoutNode = ({ test: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
-const directCasesByKey = memoizePerObject((view: RunView) => groupedBy(view.cells.filter(isDirect), keyWithoutNode));
+const directCasesByKey = memoizePerObject((view: RunView) => groupedBy(view.cases.filter(isDirect), keyWithoutNode));
 
 /**
  * Returns the test cases that test the same thing directly on a node. A direct test case is itself among them.
@@ -65,7 +65,7 @@ export function failsRepeatedly(view: RunView, testCase: JudgedCase): boolean {
  */
 export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
   const servingNode = servingNodeOf(testCase);
-  const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.cell.node;
+  const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.test.node;
   return sameCaseOnEachNode(view, testCase).some((direct) => failsWithSameCode(direct, testCase) && mayHaveServed(direct));
 }
 
@@ -93,7 +93,7 @@ export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCa
   const workingNodes = nodes.filter((node) => !brokenNodes(view).has(node));
   const hasEnoughWorkingNodes = workingNodes.length >= Math.min(2, nodes.length);
   if (failures.length === 0 || !hasEnoughWorkingNodes) return false;
-  const failingNodes = new Set(failures.map(({ cell }) => cell.node));
+  const failingNodes = new Set(failures.map(({ test }) => test.node));
   return workingNodes.every((node) => failingNodes.has(node));
 }
 

@@ -115,7 +115,7 @@ function stateOfRotationListedEmpty(view: RunView, node: string, rotation: strin
   if (isConfiguredEmpty !== undefined) return isConfiguredEmpty ? 'empty' : 'usable';
   const callers = declaredItems(view).filter(({ item }) => item.kind === 'rotation' && item.id === rotation);
   const routes = callers.map(({ route }) => route);
-  const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.cell.route ?? ''));
+  const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.test.route ?? ''));
   if (chats.some(isPassedCase)) return 'usable';
   return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? 'empty' : 'unknown';
 }

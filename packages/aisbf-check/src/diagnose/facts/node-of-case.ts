@@ -10,7 +10,7 @@ import { brokenNodes, nodesOnOtherDatabase, nodesWithoutAuth, reachableTokenChec
 
 const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(reachableTokenCheckingNodes(view)));
 
-const isOnOneOf = (nodes: ReadonlySet<string>, { cell: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
+const isOnOneOf = (nodes: ReadonlySet<string>, { test: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
 
 export const hasOneNode = (view: RunView): boolean => probedNodesOf(view).length === 1;
 
@@ -37,7 +37,7 @@ export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean 
  */
 export function nodePatternOf(view: RunView, testCase: JudgedCase): PatternName | undefined {
   if (isOnOneOf(nodesStoppedAtOwnAddress(view), testCase)) return 'stopped';
-  return failurePatternAt(view, 'node', testCase.cell.node);
+  return failurePatternAt(view, 'node', testCase.test.node);
 }
 
 const nodesStoppedAtOwnAddress = memoizePerObject(

@@ -16,7 +16,7 @@ import { isTimeout } from '../../model/lost-connection.js';
 import { memoizePerObject } from '../../model/once.js';
 import { nodesFailingEveryChat } from './nodes-failing-chats.js';
 
-const nodesOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(cases.flatMap(({ cell }) => cell.node ?? []));
+const nodesOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(cases.flatMap(({ test }) => test.node ?? []));
 
 /**
  * True if the test case shows whether a node responds to requests. The check `tls` only opens a connection, so its test cases count only
@@ -36,7 +36,7 @@ export const unreachableNodes = memoizePerObject(
 );
 
 function neverResponded(view: RunView, node: string): boolean {
-  const healthGotNoResponse = healthCases(view).some((testCase) => testCase.cell.node === node && failedWith(testCase, 'no-answer'));
+  const healthGotNoResponse = healthCases(view).some((testCase) => testCase.test.node === node && failedWith(testCase, 'no-answer'));
   if (!healthGotNoResponse) return false;
   const cases = directCasesOn(view, node).filter(showsWhetherNodeResponds);
   if (cases.some(isPassedCase)) return false;
@@ -54,7 +54,7 @@ export const timedOut = (testCase: JudgedCase): boolean =>
 
 /** True if these test cases include a passed test of new connections to a node. */
 export const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
-  cases.some((testCase) => testCase.cell.part === 'connections' && isPassedCase(testCase));
+  cases.some((testCase) => testCase.test.part === 'connections' && isPassedCase(testCase));
 
 /**
  * Finds the nodes that do not check tokens.
@@ -70,13 +70,13 @@ export const nodesWithoutAuth = memoizePerObject(
 const wasWronglyAccepted = (testCase: JudgedCase): boolean => failedWith(testCase, 'let-in');
 
 /** `evidence` has the key of each request, which begins with its method and path. */
-const requestsHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some((key) => key.startsWith('GET /health '));
+const requestsHealth = ({ result }: JudgedCase): boolean => result.evidence.some((key) => key.startsWith('GET /health '));
 
 /** Returns the test cases in which a node served a request that had no token, or a wrong one. */
 function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
   const authCases = [...casesOfCheck(view, 'identities'), ...casesOfCheck(view, 'auth-matrix')];
   // The test cases that name no identity include those that send no token or a made-up one.
-  const withoutValidToken = authCases.filter(({ cell }) => cell.identity === undefined);
+  const withoutValidToken = authCases.filter(({ test }) => test.identity === undefined);
   // A proxy or a patch may leave `/health` open while everything else needs a token, so it counts only if nothing else was tested.
   const onOtherPaths = withoutValidToken.filter((testCase) => !requestsHealth(testCase));
   const countedCases = onOtherPaths.length > 0 ? onOtherPaths : withoutValidToken;
@@ -90,7 +90,7 @@ function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
  */
 function confirmedReportsOfDisabledAuth(view: RunView): readonly JudgedCase[] {
   const reports = tokenAcceptanceCases(view).filter((testCase) => dataString(testCase, 'refusal') === 'authentication-off');
-  return reports.filter(({ cell }) => directCasesOn(view, cell.node ?? '').some(wasWronglyAccepted));
+  return reports.filter(({ test }) => directCasesOn(view, test.node ?? '').some(wasWronglyAccepted));
 }
 
 /** Returns the nodes whose responses are evidence about tokens: they are reachable, and they check tokens. */
@@ -103,8 +103,8 @@ export const reachableTokenCheckingNodes = memoizePerObject((view: RunView): rea
 /** Returns the identities whose token is known to be valid, because a node that checks tokens accepted it. */
 export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const tokenCheckingNodes = new Set(reachableTokenCheckingNodes(view));
-  const onTokenCheckingNodes = tokenAcceptanceCases(view).filter(({ cell }) => tokenCheckingNodes.has(cell.node ?? ''));
-  return new Set(onTokenCheckingNodes.filter(isPassedCase).flatMap(({ cell }) => cell.identity ?? []));
+  const onTokenCheckingNodes = tokenAcceptanceCases(view).filter(({ test }) => tokenCheckingNodes.has(test.node ?? ''));
+  return new Set(onTokenCheckingNodes.filter(isPassedCase).flatMap(({ test }) => test.identity ?? []));
 });
 
 /**

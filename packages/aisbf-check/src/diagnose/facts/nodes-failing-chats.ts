@@ -39,7 +39,7 @@ export const nodesFailingEveryChat = memoizePerObject(
 function failsEveryChat(view: RunView, node: string): boolean {
   const routeCases = directChatsOn(view, node);
   if (routeCases.length === 0 || routeCases.some(isPassedCase)) return false;
-  const passesHealthCheck = healthCases(view).some((testCase) => testCase.cell.node === node && isPassedCase(testCase));
+  const passesHealthCheck = healthCases(view).some((testCase) => testCase.test.node === node && isPassedCase(testCase));
   if (!passesHealthCheck) return false;
   return controlChatsBlameNode(view, node) || routeCasesBlameNode(view, routeCases);
 }
@@ -57,7 +57,7 @@ function routeCasesBlameNode(view: RunView, routeCases: readonly JudgedCase[]): 
 
 /** Counts the different providers of these chats. A route that has no single provider, such as a rotation, counts as one of its own. */
 export function countProviders(chats: readonly JudgedCase[]): number {
-  const providers = chats.map((chat) => chat.factors.provider ?? dataString(chat, 'provider') ?? `route ${chat.cell.route}`);
+  const providers = chats.map((chat) => chat.factors.provider ?? dataString(chat, 'provider') ?? `route ${chat.test.route}`);
   return new Set(providers).size;
 }
 

@@ -42,7 +42,7 @@ export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean
 }
 
 function isUserCaseOrUsersEntry(view: RunView, testCase: JudgedCase): boolean {
-  const { identity, part } = testCase.cell;
+  const { identity, part } = testCase.test;
   if (identity === undefined && isOfCheck(testCase, 'consistency')) {
     // Such a test case has the id of an entry of the cluster file in `part`. The entry names its caller in `as`.
     const entry = view.ctx.cluster.consistency.find(({ id }) => id === part);
@@ -53,7 +53,7 @@ function isUserCaseOrUsersEntry(view: RunView, testCase: JudgedCase): boolean {
 
 /** True if the test case is inconclusive because it needed a chat, and the node rejected that chat's token. */
 const neededChatWasRejected = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused';
+  testCase.result.status === 'unknown' && dataString(testCase, 'chat') === 'refused';
 
 /** A dashboard login writes to the database. A read-only replica rejects the write, and the node then returns an error. */
 function isFailedOrBlockedLogin(testCase: JudgedCase): boolean {
@@ -72,7 +72,7 @@ export const casesIfAllUsersUnknown = memoizePerObject((view: RunView): Readonly
   if (isDatabaseOfNodesKnown(view)) return new Set();
   const userTokenCases = tokenAcceptanceCases(view).filter((testCase) => isUserCase(view, testCase));
   const cases = userTokenCases.filter((testCase) => isOnTokenCheckingNode(view, testCase));
-  const hasSeveralUsers = new Set(cases.map(({ cell }) => cell.identity)).size > 1;
+  const hasSeveralUsers = new Set(cases.map(({ test }) => test.identity)).size > 1;
   return new Set(hasSeveralUsers && cases.every(isUnknownToken) ? cases : []);
 });
 

@@ -64,7 +64,7 @@ function chatThatStartedCooldown(view: RunView, provider: string, chats: readonl
  * @example On aisbf-1, a chat with a broken alpha fails. A rotation that prefers alpha then completes through beta, and is returned.
  */
 function certainStart(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
-  const failures = chats.filter((chat) => isFailureAt(provider, chat) && !wasReset({ question: chat.request }, view.seen.all()));
+  const failures = chats.filter((chat) => isFailureAt(provider, chat) && !wasReset({ question: chat.request }, view.responses.all()));
   const failovers = chats.filter((chat) => isCertainFailoverFrom(view, provider, chat));
   // A node counts no failures against a provider that a user has configured.
   const areFailuresCounted = !provider.startsWith('user/');

@@ -49,7 +49,7 @@ function providerTimesOutElsewhereToo(view: RunView, failure: JudgedCase): boole
   if (!timedOut(failure)) return false;
   const providers = providersOf(failure);
   const sharesProvider = (chat: JudgedCase): boolean => providersOf(chat).some((provider) => providers.includes(provider));
-  const chatsOnOtherNodes = directChats(view).filter(({ cell }) => cell.node !== failure.cell.node);
+  const chatsOnOtherNodes = directChats(view).filter(({ test }) => test.node !== failure.test.node);
   return chatsOnOtherNodes.some((chat) => failsWithSameCode(chat, failure) && sharesProvider(chat));
 }
 
@@ -61,10 +61,10 @@ function providerTimesOutElsewhereToo(view: RunView, failure: JudgedCase): boole
  */
 function areOtherNodesUnaffected(view: RunView, failedChats: readonly JudgedCase[], sample: JudgedCase): boolean {
   // A broken node never responds or completes no chat. That is already known as a fault of that node, so it says nothing about this one.
-  const otherNodes = probedNodesOf(view).filter((node) => node !== sample.cell.node && !brokenNodes(view).has(node));
+  const otherNodes = probedNodesOf(view).filter((node) => node !== sample.test.node && !brokenNodes(view).has(node));
   const [nodesWithSameSymptom, healthyNodes] = partition(otherNodes, (node) => failsRegardlessOfRequest(view, node, sample));
   const sameChats = failedChats.flatMap((chat) => sameChatOnEachNode(view, chat));
-  const chatsOnHealthyNodes = sameChats.filter(({ cell }) => healthyNodes.includes(cell.node ?? ''));
+  const chatsOnHealthyNodes = sameChats.filter(({ test }) => healthyNodes.includes(test.node ?? ''));
   if (chatsOnHealthyNodes.some((chat) => failsWithSameCode(chat, sample))) return false;
   // A symptom that a second node shares may be cluster-wide. Only a chat that passes somewhere disproves that.
   const mayBeClusterWide = nodesWithSameSymptom.length > 0;

@@ -11,7 +11,7 @@ import { isProviderCode } from './controls.js';
  * did not complete. It does not explain a chat with beta whose token was rejected.
  */
 export function casesExplainedByProvider(view: RunView, provider: string, onlyOnNode?: string): readonly JudgedCase[] {
-  return view.cells.filter((testCase) => {
+  return view.cases.filter((testCase) => {
     if (onlyOnNode !== undefined && wasServedByOtherNode(testCase, onlyOnNode)) return false;
     const providers = providersOf(testCase);
     if (providers.length === 0) return isStoreCaseThatLostItsChat(testCase, onlyOnNode);
@@ -29,12 +29,12 @@ function mayBeProvidersFault(testCase: JudgedCase): boolean {
   if (!isFailedCase(testCase)) return isBlockedByOtherFailure(testCase) || neededChatFailed(testCase);
   // A provider can cause a rate limit, among other codes. But `by: 'client'` marks the node's own limit on this tool's requests.
   const hitClientRateLimit = dataString(testCase, 'by') === 'client';
-  return isProviderCode(testCase.verdict.code) && !hitClientRateLimit;
+  return isProviderCode(testCase.result.code) && !hitClientRateLimit;
 }
 
 /** An inconclusive test case records in `chat` why a chat that it needed did not complete. A refused token is not the provider's fault. */
 function neededChatFailed(testCase: JudgedCase): boolean {
-  if (testCase.verdict.status !== 'unknown') return false;
+  if (testCase.result.status !== 'unknown') return false;
   const chatProblem = dataString(testCase, 'chat');
   return chatProblem !== undefined && chatProblem !== 'refused';
 }
@@ -44,7 +44,7 @@ function neededChatFailed(testCase: JudgedCase): boolean {
  * node would not start a cooldown. Such a test case may name no provider, so any failing provider is taken to explain it.
  */
 function isStoreCaseThatLostItsChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
-  const chatWasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
+  const chatWasSkipped = testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
   const lostItsChat = chatWasSkipped || neededChatFailed(testCase);
   // The test cases of `prefix-isolation` belong to no node, so only a provider that fails on every node explains them.
   if (isOfCheck(testCase, 'prefix-isolation')) return lostItsChat && onlyOnNode === undefined;

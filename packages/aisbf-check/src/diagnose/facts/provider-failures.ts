@@ -28,9 +28,9 @@ const hangsAtProvider = ({ request, lost }: Exchange): boolean =>
 export const providerFailuresOf = memoizePerObject((view: RunView): readonly ProviderFailure[] => {
   const failed = chatsOf(view).filter((chat) => (isProviderError(chat) && !isExceptionOfNode(chat)) || hangsAtProvider(chat));
   if (failed.length === 0) return [];
-  const keysOf = (cases: readonly JudgedCase[]) => new Set(cases.flatMap(({ verdict }) => verdict.evidence));
-  const expectedByRoutes = keysOf(view.cells.filter((testCase) => passedWithExpectedError(view, testCase)));
-  const ofFailedTests = keysOf(view.cells.filter(isFailedCase));
+  const keysOf = (cases: readonly JudgedCase[]) => new Set(cases.flatMap(({ result }) => result.evidence));
+  const expectedByRoutes = keysOf(view.cases.filter((testCase) => passedWithExpectedError(view, testCase)));
+  const ofFailedTests = keysOf(view.cases.filter(isFailedCase));
   const isExpected = ({ request: { key, step } }: Exchange): boolean =>
     expectedByRoutes.has(key) || (step?.mayFailProvider === true && !ofFailedTests.has(key));
   return failed.flatMap((chat) => {

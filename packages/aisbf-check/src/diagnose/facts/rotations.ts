@@ -52,7 +52,7 @@ export function routesWithoutProvider(view: RunView, broken: ReadonlySet<string>
     return responders.length > 0 && responders.every((provider) => broken.has(provider));
   };
   const chats = directChats(view).filter(hasOnlyBrokenProviders);
-  return unique(chats.flatMap(({ cell }) => cell.route ?? []));
+  return unique(chats.flatMap(({ test }) => test.route ?? []));
 }
 
 /**

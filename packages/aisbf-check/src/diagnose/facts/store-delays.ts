@@ -14,7 +14,7 @@ import { isOnNodesOrOnNone, isSlowOrTimedOut } from './store-effects.js';
  */
 export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
   const delayed = casesStoreMayAffect(view).filter(isDelayed);
-  const delayedNodes = new Set(delayed.map(({ cell }) => cell.node));
+  const delayedNodes = new Set(delayed.map(({ test }) => test.node));
   const isDelayClusterWide = [...nodesStoreMayAffect(view)].every((node) => delayedNodes.has(node));
   // A node that waits for a store may not even serve `/health`, so every kind of request counts.
   if (isDelayClusterWide) return delayed;
@@ -39,18 +39,18 @@ const itsChatGotNoResponse = (testCase: JudgedCase): boolean => dataString(testC
 
 function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
   const passedHealthCases = healthCases(view).filter(isPassedCase);
-  return new Set(passedHealthCases.map(({ cell }) => cell.node));
+  return new Set(passedHealthCases.map(({ test }) => test.node));
 }
 
 /** Beside a healthy node, one that stopped responding has a problem of its own. If none is healthy, the store may have silenced them all. */
 const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
   if (healthyNodes(view).size === 0) return new Set(probedNodesOf(view));
-  const unresponsive = unresponsiveTargets(view.seen);
+  const unresponsive = unresponsiveTargets(view.responses);
   return new Set(probedNodesOf(view).filter((node) => !unresponsive.has(`node ${node}`)));
 });
 
 function casesStoreMayAffect(view: RunView): readonly JudgedCase[] {
   // `slowSpecs` are the user's own tests that were too slow. The diagnosis keeps them apart from the other test cases.
-  const { cells: cases, slowSpecs = [] } = view;
+  const { cases, slowSpecs = [] } = view;
   return [...cases, ...slowSpecs].filter((testCase) => isOnNodesOrOnNone(nodesStoreMayAffect(view), testCase));
 }

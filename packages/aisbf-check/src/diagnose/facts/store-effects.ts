@@ -35,7 +35,7 @@ export const failsOrHangs = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
 /** True if the test case ran on one of these nodes, or names no node, as when it goes through the balancer. */
-export const isOnNodesOrOnNone = (nodes: ReadonlySet<string | undefined>, { cell: { node } }: JudgedCase): boolean =>
+export const isOnNodesOrOnNone = (nodes: ReadonlySet<string | undefined>, { test: { node } }: JudgedCase): boolean =>
   node === undefined || nodes.has(node);
 
 /** These checks test how the nodes use the database, whoever the caller is. */
@@ -51,7 +51,7 @@ function needsDatabase(view: RunView, testCase: JudgedCase): boolean {
   if (isOfCheck(testCase, ...DATABASE_CHECKS)) return true;
   // A node finds only global tokens in its own file. It looks up any other token in the database, be it a user's or a wrong one.
   // `part` names the test within its check. The tests with a made-up token have no identity, and names that begin with `wrong-token`.
-  const { identity, part = '' } = testCase.cell;
+  const { identity, part = '' } = testCase.test;
   const sendsWrongToken = identity === undefined && part.startsWith('wrong-token');
   return isUser(view, identity) || sendsWrongToken;
 }
@@ -63,7 +63,7 @@ function needsDatabase(view: RunView, testCase: JudgedCase): boolean {
  * A request with the token of the user alice gets 500, so it is returned. The same 500 for the global token `ops` is not.
  */
 export function failedDatabaseLookups(view: RunView): readonly JudgedCase[] {
-  const lookups = view.cells.filter((testCase) => needsDatabase(view, testCase));
+  const lookups = view.cases.filter((testCase) => needsDatabase(view, testCase));
   return lookups.filter((lookup) => failsOrHangs(lookup) || failedWith(lookup, 'login-failed'));
 }
 
@@ -71,14 +71,14 @@ export function failedDatabaseLookups(view: RunView): readonly JudgedCase[] {
 export function effectsOfFailedDbLookups(view: RunView): readonly JudgedCase[] {
   const lookups = failedDatabaseLookups(view);
   if (lookups.length === 0) return [];
-  const nodesOfLookups = new Set(lookups.map(({ cell }) => cell.node));
+  const nodesOfLookups = new Set(lookups.map(({ test }) => test.node));
   const affectedNodes = probedNodesOf(view).filter((node) => nodesOfLookups.has(node));
   const affectedNodeSet = new Set(affectedNodes);
   // Any slow request counts, because AISBF also reads the database for listings, and serves nothing else while it waits.
   const waitedForDatabase = (testCase: JudgedCase): boolean => isSlowOrTimedOut(testCase) && isOnNodesOrOnNone(affectedNodeSet, testCase);
   return [
     ...lookups,
-    ...view.cells.filter((testCase) => isBlockedByOtherFailure(testCase) || waitedForDatabase(testCase)),
+    ...view.cases.filter((testCase) => isBlockedByOtherFailure(testCase) || waitedForDatabase(testCase)),
     // These had no working node to compare with, went through the balancer to an affected node, or needed its cache entry.
     ...casesWithoutPeerNodes(view),
     ...balancerReadsExplainedBy(view, affectedNodes),
@@ -93,7 +93,7 @@ export function effectsOfFailedDbLookups(view: RunView): readonly JudgedCase[] {
  */
 export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
   // The part `row` reads a user's row directly from MySQL, so it is no evidence about the nodes.
-  const userCases = view.cells.filter(({ cell }) => isUser(view, cell.identity) && cell.part !== 'row');
+  const userCases = view.cases.filter(({ test }) => isUser(view, test.identity) && test.part !== 'row');
   if (userCases.some(isPassedCase)) return [];
   return userCases.filter(
     (testCase) => failedWith(testCase, 'internal-error', 'unexpected-status', 'no-answer') || isBlockedByOtherFailure(testCase),
@@ -106,10 +106,10 @@ export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
  */
 export function isErrorOfEveryNode(view: RunView, testCase: JudgedCase): boolean {
   const failedWith5xx = (onNode: JudgedCase): boolean => isServerError(onNode) && has5xxStatus(onNode);
-  if (testCase.cell.node === undefined || !failedWith5xx(testCase)) return false;
+  if (testCase.test.node === undefined || !failedWith5xx(testCase)) return false;
   const { byCheck, byToken } = neededStores(view, testCase);
   if (![...byCheck, ...byToken].includes('mysql')) return false;
-  const idOnEachNode = probedNodesOf(view).map((node) => caseId({ ...testCase.cell, node }));
+  const idOnEachNode = probedNodesOf(view).map((node) => caseId({ ...testCase.test, node }));
   return casesWithIds(view, idOnEachNode).every(failedWith5xx);
 }
 
@@ -128,6 +128,6 @@ export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   const setting = dataString(testCase, 'setting');
   if (setting !== undefined) return setting.split('.')[0];
   // The check `clock-skew` names the store whose clock it reads in `part`.
-  const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis';
+  const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.test.part === 'redis';
   return testsRedis ? 'redis' : 'mysql';
 }

@@ -53,7 +53,7 @@ export function isFailedStatement(testCase: JudgedCase): boolean {
 
 /** True if MySQL answered at least one of this run's own statements. */
 export const isMysqlServing = memoizePerObject((view: RunView): boolean =>
-  [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
+  [...view.responses.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
 );
 
 /**

@@ -5,8 +5,8 @@ import { memoizePerObject } from '../../model/once.js';
 // A refusal suggests what a caller lacks. If the run has read that permission from MySQL, a finding must not state the opposite.
 
 /** Returns the rows that built-in checks read, each with the identity that its statement was about. */
-const rowsRead = memoizePerObject(({ seen }: RunView) =>
-  [...seen.all()].flatMap(({ question: request, outcome }) => {
+const rowsRead = memoizePerObject(({ responses }: RunView) =>
+  [...responses.all()].flatMap(({ question: request, outcome }) => {
     if (request.step !== undefined || outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return [];
     return outcome.answer.rows.map((row) => ({ row, identity: request.factors.identity }));
   }),

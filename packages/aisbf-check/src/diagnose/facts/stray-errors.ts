@@ -23,9 +23,9 @@ export function testsSurviveOn(view: RunView, node: string, provider: string): b
     const chat = decisiveChat(view, test);
     return isFailedCase(test) ? chat !== undefined && isCompleted(chat) : respondersOf(test).some(worksThere);
   }
-  return view.cells
-    .filter((test) => (test.cell.node ?? node) === node && providersOf(test).includes(provider))
-    .filter(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) !== undefined)
+  return view.cases
+    .filter((test) => (test.test.node ?? node) === node && providersOf(test).includes(provider))
+    .filter(({ test }) => declaredSpecNameOf(view.ctx.cluster, test) !== undefined)
     .every(survives);
 }
 

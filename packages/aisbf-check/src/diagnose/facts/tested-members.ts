@@ -36,6 +36,6 @@ export interface MemberError {
 
 /** The repeats of a failed test record errors too, but no `rightMembers`. The finding of that test quotes them. */
 export const memberErrorsOf = (view: RunView): readonly MemberError[] =>
-  view.cells
-    .filter(({ verdict }) => 'rightMembers' in verdict.data)
+  view.cases
+    .filter(({ result }) => 'rightMembers' in result.data)
     .flatMap((test) => Object.entries(dataObject(test, 'memberErrors')).map(([member, error]) => ({ test, member, error: String(error) })));

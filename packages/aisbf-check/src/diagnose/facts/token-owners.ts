@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 // inactive or another user's. The check `identities` therefore reads the token's row from MySQL, in the test case whose `part` is `row`.
 
 const tokenRowCaseOf = (view: RunView, identity: string): JudgedCase | undefined =>
-  casesOfCheck(view, 'identities').find(({ cell }) => cell.part === 'row' && cell.identity === identity);
+  casesOfCheck(view, 'identities').find(({ test }) => test.part === 'row' && test.identity === identity);
 
 /** Returns the username that owns an identity's token, or undefined if the database was not read or has no such token. */
 export function ownerOf(view: RunView, identity: string): string | undefined {

@@ -32,7 +32,7 @@ export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCa
   });
 
 export const casesServedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
-  view.cells.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servingNodeOf(testCase) ?? ''));
+  view.cases.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servingNodeOf(testCase) ?? ''));
 
 export const affectedBalancerReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
 
@@ -43,22 +43,22 @@ export function chatsBlockedByCooldown({ view, failures }: Match): readonly Judg
   const failedProviders = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
   const usesAnyOf = (testCase: JudgedCase, providers: readonly string[]): boolean =>
     providersOf(testCase).some((provider) => providers.includes(provider));
-  const cooldownCases = view.cells.filter((testCase) => hasCode(testCase, 'in-cooldown') && usesAnyOf(testCase, failedProviders));
+  const cooldownCases = view.cases.filter((testCase) => hasCode(testCase, 'in-cooldown') && usesAnyOf(testCase, failedProviders));
   const providersInCooldown = cooldownCases.flatMap(providersOf);
-  return view.cells.filter((testCase) => isBlockedByOtherFailure(testCase) && usesAnyOf(testCase, providersInCooldown));
+  return view.cases.filter((testCase) => isBlockedByOtherFailure(testCase) && usesAnyOf(testCase, providersInCooldown));
 }
 
 /** Streams that only looked buffered, because the blamed components delay every response for longer than a stream lasts. */
 export function streamsHiddenByDelay({ failures, cases }: Match): readonly JudgedCase[] {
   // A test case without a route calls no provider. Its duration therefore shows the delay of the blamed component alone.
-  const delaysMs = failures.filter(({ cell }) => cell.route === undefined).map((failure) => dataNumber(failure, 'ms'));
+  const delaysMs = failures.filter(({ test }) => test.route === undefined).map((failure) => dataNumber(failure, 'ms'));
   return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamHiddenByDelay(testCase, delayMs)));
 }
 
 export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
-  const lostKeys = new Set(match.failures.flatMap(({ verdict }) => verdict.evidence));
+  const lostKeys = new Set(match.failures.flatMap(({ result }) => result.evidence));
   return [
-    ...match.cases.filter((testCase) => isFailedCase(testCase) && testCase.verdict.evidence.some((key) => lostKeys.has(key))),
+    ...match.cases.filter((testCase) => isFailedCase(testCase) && testCase.result.evidence.some((key) => lostKeys.has(key))),
     ...blockedCases(match),
     // A balancer avoids a node that has lost its requests.
     ...casesServedByNodes(match).filter(failsWith('node-not-reached')),

@@ -13,9 +13,9 @@ import { affectedBalancerReads, blockedCases, failuresOfNodes } from './effects.
 import { someFailureHasData } from './match-queries.js';
 import { suggestDoctor } from './next-commands.js';
 
-function targetNameOf({ cell }: JudgedCase): string {
-  if (cell.node !== undefined) return cell.node;
-  const targetsBalancer = cell.entry === 'balancer' || cell.check === 'balancer-parity';
+function targetNameOf({ test }: JudgedCase): string {
+  if (test.node !== undefined) return test.node;
+  const targetsBalancer = test.entry === 'balancer' || test.check === 'balancer-parity';
   return targetsBalancer ? 'the balancer' : 'a neighbour';
 }
 

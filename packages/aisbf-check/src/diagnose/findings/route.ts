@@ -19,19 +19,19 @@ import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
 const modelNames = ({ view, failures }: Match): string | undefined =>
-  joinDistinct(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
+  joinDistinct(failures, ({ test }) => view.ctx.cluster.routes.find(({ id }) => id === test.route)?.model);
 
 /** Returns the name of the item that the route calls, or else the route's id. Routes that call the same item share one finding. */
-function calledItem({ cell }: JudgedCase, view: RunView): string | undefined {
-  const declared = declaredItems(view).find(({ route }) => route === cell.route);
-  return declared === undefined ? cell.route : itemName(declared.item);
+function calledItem({ test }: JudgedCase, view: RunView): string | undefined {
+  const declared = declaredItems(view).find(({ route }) => route === test.route);
+  return declared === undefined ? test.route : itemName(declared.item);
 }
 
 const missingMembers = ({ view, failures }: Match): string =>
   joinNamesShort(unique(failures.flatMap((failure) => missingMemberOf(view, failure) ?? [])).map((name) => `"${name}"`));
 
 const calledItems = ({ view, failures }: Match): readonly ConfigItem[] =>
-  declaredItems(view).flatMap(({ route, item }) => (failures.some(({ cell }) => cell.route === route) ? item : []));
+  declaredItems(view).flatMap(({ route, item }) => (failures.some(({ test }) => test.route === route) ? item : []));
 
 function nodesListingRoute(match: Match): readonly string[] {
   const items = calledItems(match);
@@ -57,9 +57,9 @@ const areMarketReferences = ({ view, failures }: Match): boolean => failures.eve
 const areRefusedAdmins = (match: Match): boolean => isListed(match) && match.failures.every((chat) => isRefusedAdmin(match.view, chat));
 
 const passedChats = ({ cases }: Match): readonly JudgedCase[] =>
-  cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct' && isPassedCase(testCase));
+  cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.test.entry === 'direct' && isPassedCase(testCase));
 
-const callersOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap(({ cell }) => cell.identity ?? []));
+const callersOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap(({ test }) => test.identity ?? []));
 
 /** If the route works for other callers, it is a suspect only together with those for whom it fails. */
 const routesAndCallers = (match: Match): readonly Suspect[] =>
@@ -79,7 +79,7 @@ export const routeMissing = {
     component: 'route',
     // The rule `missing-role` has taken each `role-missing` that MySQL does not contradict.
     codes: ['route-unknown', 'provider-unknown', 'role-missing'],
-    where: (testCase) => isChat(testCase) && testCase.cell.entry === 'direct',
+    where: (testCase) => isChat(testCase) && testCase.test.entry === 'direct',
     splitBy: calledItem,
     when(match) {
       const workingCallers = callersOf(passedChats(match));
@@ -186,7 +186,7 @@ const routesOfEmptyKinds = memoizePerObject((view: RunView) =>
     .filter(({ kinds }) => kinds.length > 0),
 );
 
-const needsEmptyKind = ({ cell }: JudgedCase, view: RunView): boolean => routesOfEmptyKinds(view).some(({ route }) => route === cell.route);
+const needsEmptyKind = ({ test }: JudgedCase, view: RunView): boolean => routesOfEmptyKinds(view).some(({ route }) => route === test.route);
 
 const emptyKinds = ({ view }: Match) => unique(routesOfEmptyKinds(view).flatMap(({ kinds }) => kinds));
 
@@ -221,7 +221,7 @@ export const configurationEmpty = {
       blockedCases(match).filter((testCase) => needsEmptyKind(testCase, match.view) || isOfCheck(testCase, 'shared-cache')),
     facts: (match) => [
       `GET / lists no ${emptyKinds(match).join(' and no ')} on any node`,
-      factIfDefined`declared routes that fail as a result: ${joinDistinct(match.failures, ({ cell }) => cell.route)}`,
+      factIfDefined`declared routes that fail as a result: ${joinDistinct(match.failures, ({ test }) => test.route)}`,
     ],
   },
   values: { kinds: (match) => emptyKinds(match).join(' or ') },

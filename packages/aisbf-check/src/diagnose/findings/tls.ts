@@ -13,12 +13,12 @@ const COMPARE_INSTANCES =
   'The instances behind the address of {place} may differ, unless the certificate was replaced during the run. Repeat the command below, or run it against each instance, and give all of them the certificate that works.';
 
 function offeredVersions({ failures }: Match): readonly string[] {
-  const descriptions = failures.map((testCase) => factIfDefined`${testCase.cell.node} offers ${joinDistinct(testCase, 'value')}`);
+  const descriptions = failures.map((testCase) => factIfDefined`${testCase.test.node} offers ${joinDistinct(testCase, 'value')}`);
   return unique(descriptions.filter((description) => description !== undefined));
 }
 
 const inspectCertificate = ({ view, failures: [firstFailure] }: Match): string | undefined =>
-  firstFailure && showCertificateCommand(view, firstFailure.cell);
+  firstFailure && showCertificateCommand(view, firstFailure.test);
 
 export const certificateExpired = {
   id: 'certificate-expired',

@@ -4,7 +4,7 @@ import { countText, factIfDefined, highestInSeconds, highestWithUnit, joinDistin
 
 const data = { ms: 1500, refused: 0, rows: [2, 2], missing: { users: ['id', 'role'] } };
 const failure = judged({ check: 'revocation', node: 'aisbf-1' }, 'fail', 'it was refused');
-const result = { ...failure, verdict: { ...failure.verdict, data } };
+const result = { ...failure, result: { ...failure.result, data } };
 
 it('formats the data of a result', () => {
   expect([joinDistinct(result, 'rows'), joinDistinct(result, 'missing')]).toEqual(['2', 'users (id, role)']);

@@ -23,7 +23,7 @@ export const firstDistinctLines = (limit: number, lines: readonly (string | unde
   unique(lines.filter((line) => line !== undefined)).slice(0, limit);
 
 function valuesIn(cases: Cases, source: Source): readonly Json[] {
-  const read = (testCase: JudgedCase) => (typeof source === 'string' ? testCase.verdict.data[source] : source(testCase));
+  const read = (testCase: JudgedCase) => (typeof source === 'string' ? testCase.result.data[source] : source(testCase));
   return [cases].flat().flatMap((testCase) => read(testCase) ?? []);
 }
 
@@ -75,11 +75,11 @@ export function countText(items: readonly unknown[], noun?: string): string | un
   return noun === undefined ? String(items.length) : plural(items.length, noun);
 }
 
-export const nodeNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ cell }) => cell.node);
+export const nodeNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ test }) => test.node);
 
-export const identityNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ cell }) => cell.identity);
+export const identityNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ test }) => test.identity);
 
-export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
+export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ result }) => result.reason));
 
 /** Supplies a `{placeholder}` in the texts of a finding. */
 export const listFromFailures =

@@ -48,8 +48,8 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
   // If a node accepted a request that it must reject, that success is the failure to show.
   const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;
-  const decisiveKeys = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
-  const keys = new Set(cases.flatMap(({ verdict }) => verdict.evidence));
+  const decisiveKeys = new Set(cases.map(({ result }) => result.evidence[0]));
+  const keys = new Set(cases.flatMap(({ result }) => result.evidence));
   const isAtSuspect = ({ request: { to } }: Exchange) =>
     addresses.length === 0 ? to.kind === 'node' : addresses.includes(destinationName(to));
   const statusShowsFailure = ({ exchange, control }: Candidate): boolean => {
@@ -61,7 +61,7 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     const minStatus = isPlainRead ? 500 : 300;
     return decisiveKeys.has(request.key) && (http === undefined || http.status >= minStatus);
   };
-  return httpExchanges([...keys].flatMap((key) => view.seen.get(key) ?? []))
+  return httpExchanges([...keys].flatMap((key) => view.responses.get(key) ?? []))
     .filter((exchange) => isRepeatable(exchange) && isAtSuspect(exchange))
     .map((exchange) => ({ ...expectedStatusOf(view, exchange), exchange }))
     .filter(statusShowsFailure);

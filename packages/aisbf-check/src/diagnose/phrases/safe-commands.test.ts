@@ -16,7 +16,7 @@ const assessed = (name: string) => assessOnItsDay(stored(name), allChecks);
 describe('after alpha has rejected the key of one node', () => {
   const assessment = assessed('node-old-provider-key@aisbf-3+alpha');
   const { view, document } = assessment;
-  const notPassed = view.cells.filter(({ verdict }) => verdict.status === 'fail' || verdict.data['because'] === 'would-trip-cooldown');
+  const notPassed = view.cases.filter(({ result }) => result.status === 'fail' || result.data['because'] === 'would-trip-cooldown');
   const WARNING = 'repair vawesowe first';
 
   it.each([

@@ -104,7 +104,7 @@ export const isRepeatableByHand = ({ effect, bearer, jar, fromAddress }: HttpReq
 /** Like {@link safeCurlCommand}, for a request that changes nothing and needs no earlier step. */
 export function repeatRequestCommand(view: RunView, request: HttpRequest, options: RepeatOptions = {}): string | undefined {
   if (!isRepeatableByHand(request)) return undefined;
-  return safeCurlCommand(view, request, { compressed: wasCompressed(view.seen.get(request.key)), ...options });
+  return safeCurlCommand(view, request, { compressed: wasCompressed(view.responses.get(request.key)), ...options });
 }
 
 /** Repeats a chat, and says in a comment what it got. It keeps the body, because the size or a field may be why it failed. */

@@ -18,12 +18,12 @@ const pods = { nodes: well.ctx.cluster.nodes.map((node) => ({ ...node, dns: 'pod
 /** This rule gives the same finding for all failures, so only the tests tell two runs apart. */
 const blameAll: Rule = {
   id: 'all',
-  propose: ({ cells }) => [
+  propose: ({ cases }) => [
     makeClaim('all', {
       finding: { id: 'requests-fail', variants: [], values: {} },
       suspects: [wholeClusterSuspect],
       facts: [],
-      explains: cells.filter(isFailedCase),
+      explains: cases.filter(isFailedCase),
     }),
   ],
 };

@@ -45,12 +45,12 @@ function newExpectations({ unmet = [] }: Finding, earlier: readonly Known[]): re
   });
 }
 
-function testName({ ctx }: RunView, { cell }: JudgedCase): string {
-  const spec = specOf(ctx.cluster, cell);
-  const subject = cell.route ?? cell.part;
-  const builtInName = subject === undefined ? cell.check : `${cell.check} ${subject}`;
+function testName({ ctx }: RunView, { test }: JudgedCase): string {
+  const spec = specOf(ctx.cluster, test);
+  const subject = test.route ?? test.part;
+  const builtInName = subject === undefined ? test.check : `${test.check} ${subject}`;
   const name = spec === undefined ? builtInName : `"${spec.name}"`;
-  return cell.node === undefined ? name : `${name} on ${cell.node}`;
+  return test.node === undefined ? name : `${name} on ${test.node}`;
 }
 
 function newlyFailedTests(view: RunView | undefined, finding: Finding, ids: readonly CaseId[], baseline: Baseline): readonly string[] {
@@ -78,8 +78,8 @@ export function applyBaseline(
     const earlier = knownFormsOf(identify(finding), [...known, ...waived]);
     const isInBaseline = known.some((one) => earlier.includes(one));
     if (!isInBaseline || isWorse(finding, earlier)) return finding;
-    const waivedIds = waived.flatMap(({ cells }) => cells);
-    const unwaivedIds = difference(cause?.cells ?? [], waivedIds);
+    const waivedIds = waived.flatMap(({ cases }) => cases);
+    const unwaivedIds = difference(cause?.cases ?? [], waivedIds);
     const uncovered = [...newExpectations(finding, earlier), ...newlyFailedTests(run?.view, finding, unwaivedIds, baseline)];
     if (uncovered.length > 0) return withUncovered(finding, 'baseline', uncovered);
     return { ...finding, waived: { reason: 'it is not new', expires: utcDateOf(now), baseline: baseline.name } };

@@ -5,9 +5,9 @@ import { severityRank } from '../../model/severity.js';
 import type { Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
-function severityOf({ checks }: RunView, { cell, verdict }: JudgedCase): Severity {
-  if (verdict.data['isWarning'] === true) return 'warning';
-  return checks?.find(({ id }) => id === cell.check)?.severity ?? 'error';
+function severityOf({ checks }: RunView, { test, result }: JudgedCase): Severity {
+  if (result.data['isWarning'] === true) return 'warning';
+  return checks?.find(({ id }) => id === test.check)?.severity ?? 'error';
 }
 
 /** A finding fails no run if only warnings show it: results that say so, or checks with that severity. */

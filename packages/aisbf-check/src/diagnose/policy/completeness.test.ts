@@ -22,8 +22,8 @@ const FAILED = caseWith(SPEC_ON_N1, 'fail');
 const NOT_APPLICABLE = caseWith(SPEC_ON_N1, 'not-applicable');
 const checksNamed = (...ids: string[]) => ids.map((id) => ({ id, version: specs.version }));
 
-function runWith(cells: readonly JudgedCase[], cluster: Partial<Cluster> = {}, more: Partial<RunStarted> = {}) {
-  return viewWith(cells, cluster, { planned: PLANNED, started: { ...started, checks: checksNamed('node-health', 'specs'), ...more } });
+function runWith(cases: readonly JudgedCase[], cluster: Partial<Cluster> = {}, more: Partial<RunStarted> = {}) {
+  return viewWith(cases, cluster, { planned: PLANNED, started: { ...started, checks: checksNamed('node-health', 'specs'), ...more } });
 }
 
 it.each<[string[], string[], boolean, boolean]>([
@@ -68,8 +68,8 @@ it.each<[string, JudgedCase[], Partial<RunStarted>, string[]]>([
   ['only skipped tests', [NOT_APPLICABLE, EXCUSED], {}, ['every spec is skipped']],
   ['only skipped tests in a shard', [NOT_APPLICABLE, EXCUSED], SHARD, []],
   ['a test that should have been sent', [NOT_APPLICABLE, UNSENT], {}, []],
-])('required specs with %s are reported only if the whole run had nothing to evaluate', (_, cells, more, reasons) => {
-  expect(unmetChecks(runWith(cells, { require: ['specs'] }, more), []).map(({ why }) => why)).toEqual(reasons);
+])('required specs with %s are reported only if the whole run had nothing to evaluate', (_, cases, more, reasons) => {
+  expect(unmetChecks(runWith(cases, { require: ['specs'] }, more), []).map(({ why }) => why)).toEqual(reasons);
 });
 
 it.each<[string, string[], boolean]>([
@@ -82,7 +82,7 @@ it.each<[string, string[], boolean]>([
   const view = viewWith([], { require });
   const specRoutes = [{ id: 'r', model: 'alpha/m', identities: ['ops'], expect: { status: 200 }, isFromSpecs: true as const }];
   const skipped = caseWith({ check: 'failover', route: 'r' }, 'not-evaluated', { because });
-  const testCase = { ...skipped, verdict: { ...skipped.verdict, code: because } };
+  const testCase = { ...skipped, result: { ...skipped.result, code: because } };
   expect(isExcused(testCase, { ...view, ctx: { ...view.ctx, specRoutes } })).toBe(expected);
 });
 
@@ -111,7 +111,7 @@ it.each<[(keyof typeof KINDS)[], (keyof typeof KINDS)[], string]>([
   [[], ['waived', 'error'], 'failed'],
 ])('a failure with the findings %j, beside %j, counts as %s', (own, others, standing) => {
   const findings = [...own, ...others].map((kind) => KINDS[kind]);
-  const causes = own.map((kind) => ({ finding: KINDS[kind], cells: [FAILED.id] }));
+  const causes = own.map((kind) => ({ finding: KINDS[kind], cases: [FAILED.id] }));
   expect(settle({ view: runWith([FAILED]), findings, causes, explained: new Set([FAILED.id]), checks: [] }).tests).toMatchObject([
     { standing },
   ]);
@@ -123,7 +123,7 @@ const withRecord = (view: RunView, record: Partial<RunRecord>): RunView => ({ ..
 const specsWith = (keys: Partial<Spec>) => ({ specs: (viewWith([]).ctx.cluster.specs ?? []).map((spec) => ({ ...spec, ...keys })) });
 const explainedBy = (finding: Finding, { id }: JudgedCase) => ({
   findings: [finding],
-  causes: [{ finding, cells: [id] }],
+  causes: [{ finding, cases: [id] }],
   explained: new Set([id]),
 });
 const FORBIDDEN = caseWith(SPEC_ON_N1, 'not-evaluated', { because: 'effect-not-allowed' });
@@ -140,8 +140,8 @@ it.each([
   ['store-denied', 'noResult', 2],
   ['refused', 'warning', 0],
 ])('a warning that explains the store error %s leaves the test as %s', (errorClass, standing, exitCode) => {
-  const open = caseWith(HEALTH.cell, 'unknown', { class: errorClass });
-  const testCase = { ...open, verdict: { ...open.verdict, code: 'store-access' } };
+  const open = caseWith(HEALTH.test, 'unknown', { class: errorClass });
+  const testCase = { ...open, result: { ...open.result, code: 'store-access' } };
   const view = runWith([testCase, caseWith(SPEC_ON_N1, 'pass')]);
   expect(settled(view, explainedBy(KINDS.warning, testCase))).toMatchObject({ tests: [{ standing }, { standing: 'passed' }], exitCode });
 });
@@ -204,8 +204,8 @@ it('a merged run that lacks a shard does not pass, and reports no check as empty
 it('a run that ended before its plan does not pass, and lists the declared tests that it lacks', () => {
   const empty = runWith([]);
   const view = { ...empty, record: omit(empty.record, ['planned']) };
-  const verdict = { code: 'withheld', reason: 'the run did not include this test', evidence: [], data: { because: 'not-asked' } };
-  expect(settled(view, { checks: [specs] }).tests[0]).toMatchObject({ standing: 'noResult', isDeclared: true, testCase: { verdict } });
+  const result = { code: 'withheld', reason: 'the run did not include this test', evidence: [], data: { because: 'not-asked' } };
+  expect(settled(view, { checks: [specs] }).tests[0]).toMatchObject({ standing: 'noResult', isDeclared: true, testCase: { result } });
   expect(settled(view).exitCode).toBe(2);
   expect(unmetChecks(view, [specs])).toEqual([]);
 });
@@ -216,19 +216,19 @@ it('the declared tests that a small budget left out of the plan count as deselec
 });
 
 it('if no selected test ran, only those that lack a permission count as forbidden', () => {
-  const cells = [FORBIDDEN, caseWith({ ...SPEC_ON_N1, node: 'n2' }, 'not-evaluated'), caseWith(HEALTH.cell, 'not-applicable')];
-  expect(settled(runWith(cells), { mustRunOneOf: new Set(cells.map(({ id }) => id)) }).forbidden).toEqual([FORBIDDEN]);
+  const cases = [FORBIDDEN, caseWith({ ...SPEC_ON_N1, node: 'n2' }, 'not-evaluated'), caseWith(HEALTH.test, 'not-applicable')];
+  expect(settled(runWith(cases), { mustRunOneOf: new Set(cases.map(({ id }) => id)) }).forbidden).toEqual([FORBIDDEN]);
 });
 
 it('the chat of a declared route is required beside the listed checks, if the run may send chats', () => {
-  const cells = [caseWith({ check: 'route-matrix', route: 'r', node: 'n1' }, 'not-evaluated')];
-  expect(requiredChecks(runWith(cells, { require: ['a'], allow: ['spends'] }), [])).toEqual(['a', 'route-matrix']);
-  expect(requiredChecks(runWith(cells, { require: ['a'], allow: [] }), [])).toEqual(['a']);
+  const cases = [caseWith({ check: 'route-matrix', route: 'r', node: 'n1' }, 'not-evaluated')];
+  expect(requiredChecks(runWith(cases, { require: ['a'], allow: ['spends'] }), [])).toEqual(['a', 'route-matrix']);
+  expect(requiredChecks(runWith(cases, { require: ['a'], allow: [] }), [])).toEqual(['a']);
 });
 
-const withdrawn = (cell: JudgedCase['cell']): JudgedCase => {
-  const testCase = caseWith(cell, 'unknown', { because: 'busy' });
-  return { ...testCase, verdict: { ...testCase.verdict, code: 'observer-failed' } };
+const withdrawn = (test: JudgedCase['test']): JudgedCase => {
+  const testCase = caseWith(test, 'unknown', { because: 'busy' });
+  return { ...testCase, result: { ...testCase.result, code: 'observer-failed' } };
 };
 
 it.each<[string, JudgedCase, 'warning' | undefined, number]>([

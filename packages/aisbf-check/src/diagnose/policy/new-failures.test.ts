@@ -10,8 +10,8 @@ const STATUSES = ['pass', 'fail', 'unknown', 'not-applicable'] as const;
 /** `results` has a word for n1, n2 and the balancer. Any word but a status is the reason why the test was not sent. */
 const casesOf = (check: string, results: string) =>
   results.split(' ').map((word, index) => {
-    const cell: TestCase = { check, part: 's', ...(index < 2 ? { node: `n${index + 1}`, entry: 'direct' } : { entry: 'balancer' }) };
-    return caseWith(cell, STATUSES.find((status) => status === word) ?? 'not-evaluated', { because: word });
+    const test: TestCase = { check, part: 's', ...(index < 2 ? { node: `n${index + 1}`, entry: 'direct' } : { entry: 'balancer' }) };
+    return caseWith(test, STATUSES.find((status) => status === word) ?? 'not-evaluated', { because: word });
   });
 
 it.each<[string, string, string, string[], Partial<Finding>?]>([
@@ -32,7 +32,7 @@ it.each<[string, string, string, string[], Partial<Finding>?]>([
 ])('if n1 was unhealthy, and %s goes from "%s" to "%s", the failures on %j are new', (check, before, after, targets, finding = {}) => {
   const view = viewWith(casesOf(check, after));
   const earlier = viewWith([...casesOf(check, before), ...casesOf('node-health', 'fail')]);
-  expect(newFailuresOf(view, findingWith(finding), view.cells, earlier).map(({ cell }) => cell.node ?? cell.entry)).toEqual(targets);
+  expect(newFailuresOf(view, findingWith(finding), view.cases, earlier).map(({ test }) => test.node ?? test.entry)).toEqual(targets);
 });
 
 const ON_N2 = { culprits: [suspect('node', 'n2')] };

@@ -8,13 +8,13 @@ import { caseKeyBy } from '../facts/factors.js';
 import { isUnrelatedToCluster } from '../facts/missing-results.js';
 
 /** Names a test without its target. */
-const testOf = ({ cell }: JudgedCase): string => caseKeyBy(['check', 'identity', 'route', 'part'], cell);
+const testOf = ({ test }: JudgedCase): string => caseKeyBy(['check', 'identity', 'route', 'part'], test);
 
-const casesByTest = memoizePerObject((view: RunView) => groupedBy(view.cells, testOf));
+const casesByTest = memoizePerObject((view: RunView) => groupedBy(view.cases, testOf));
 
 /** Which of a broken provider's chats fail, and which are then not sent, differs from run to run. So both count. */
 function isBroken(view: RunView, testCase: JudgedCase): boolean {
-  if (isPassedCase(testCase) || testCase.verdict.status === 'not-applicable') return false;
+  if (isPassedCase(testCase) || testCase.result.status === 'not-applicable') return false;
   return isFailedCase(testCase) || !isUnrelatedToCluster(testCase, view);
 }
 
@@ -22,11 +22,11 @@ const lacksRequiredResult = (view: RunView, testCase: JudgedCase): boolean =>
   mustHaveResult(view, testCase) && isBroken(view, testCase) && !wasSpared(view, testCase);
 
 /** The ids of the nodes of a DNS name change with each rollout, so those nodes have one place. */
-const placeOf = ({ ctx }: RunView, { cell }: JudgedCase): string | undefined =>
-  ctx.cluster.nodes.find(({ id }) => id === cell.node)?.dns ?? cell.node;
+const placeOf = ({ ctx }: RunView, { test }: JudgedCase): string | undefined =>
+  ctx.cluster.nodes.find(({ id }) => id === test.node)?.dns ?? test.node;
 
 const countNodesAt = (view: RunView, cases: readonly JudgedCase[], place: string | undefined): number =>
-  uniq(cases.filter((testCase) => placeOf(view, testCase) === place).map(({ cell }) => cell.node)).length;
+  uniq(cases.filter((testCase) => placeOf(view, testCase) === place).map(({ test }) => test.node)).length;
 
 /** Returns the tests of a known finding that were not broken in the baseline. */
 export function newFailuresOf(view: RunView, finding: Finding, cases: readonly JudgedCase[], earlier: RunView): readonly JudgedCase[] {
@@ -34,7 +34,7 @@ export function newFailuresOf(view: RunView, finding: Finding, cases: readonly J
   const isIntermittent = finding.pattern !== undefined && finding.pattern !== 'always';
   const blamesNode = finding.culprits.some(({ factor }) => factor === 'node');
   const hadFailuresAt = memoize((place: string | undefined) => {
-    const allBroken = earlier.cells.filter((testCase) => isBroken(earlier, testCase));
+    const allBroken = earlier.cases.filter((testCase) => isBroken(earlier, testCase));
     return countNodesAt(view, failures, place) <= countNodesAt(earlier, allBroken, place);
   });
   return [...groupedBy(failures, testOf)].flatMap(([test, ofTest]) => {
@@ -45,7 +45,7 @@ export function newFailuresOf(view: RunView, finding: Finding, cases: readonly J
     const isKnown = (failure: JudgedCase): boolean => {
       const place = placeOf(view, failure);
       // Chance decides which of the balancer's requests meet a broken node.
-      const mayHaveMetBlamedNode = blamesNode && failure.cell.entry === 'balancer';
+      const mayHaveMetBlamedNode = blamesNode && failure.test.entry === 'balancer';
       if (place === undefined && (wasBroken || mayHaveMetBlamedNode)) return true;
       if (wasBroken && passedNowhere) return true;
       if (countNodesAt(view, ofTest, place) <= countNodesAt(earlier, broken, place)) return true;

@@ -17,8 +17,8 @@ const DECLARED: Partial<Cluster> = {
 };
 const ROUTE = { check: 'route-matrix', route: 'shop', node: 'n1' };
 
-const unsent = (cell: JudgedCase['cell'], data: JudgedCase['verdict']['data']) => caseWith(cell, 'not-evaluated', data);
-const lacking = (allow: string, cell = SPEC_ON_N1) => unsent(cell, { because: 'effect-not-allowed', allow });
+const unsent = (test: JudgedCase['test'], data: JudgedCase['result']['data']) => caseWith(test, 'not-evaluated', data);
+const lacking = (allow: string, test = SPEC_ON_N1) => unsent(test, { because: 'effect-not-allowed', allow });
 const SPARED = unsent(SPEC_ON_N1, { because: 'would-trip-cooldown' });
 const SPARED_ROUTE = unsent(ROUTE, { because: 'would-trip-cooldown' });
 const OVER_BUDGET = unsent(SPEC_ON_N1, { because: 'budget' });
@@ -40,13 +40,13 @@ interface Situation extends SettleOptions {
 
 function settled(testCase: JudgedCase, { command = 'gate', cluster, spec, cause, beside, probeRevision = 12, ...options }: Situation) {
   const specs = (viewWith([]).ctx.cluster.specs ?? []).map((declared) => ({ ...declared, ...spec }));
-  const cells = [testCase, caseWith({ check: 'node-health', node: 'n1' }, 'pass')];
+  const cases = [testCase, caseWith({ check: 'node-health', node: 'n1' }, 'pass')];
   const started = { ...healthy().started, selection: {}, ...(command === 'gate' && { requiresSpends: true as const }) };
-  const base = viewWith(cells, { ...DECLARED, specs, ...cluster }, { started });
+  const base = viewWith(cases, { ...DECLARED, specs, ...cluster }, { started });
   const view = { ...base, ctx: { ...base.ctx, probeRevision } };
-  const causes = cause === undefined ? [] : [{ finding: cause, cells: [testCase.id] }];
+  const causes = cause === undefined ? [] : [{ finding: cause, cases: [testCase.id] }];
   const findings = [cause, beside].filter((finding) => finding !== undefined);
-  const explained = new Set(causes.flatMap((one) => one.cells));
+  const explained = new Set(causes.flatMap((one) => one.cases));
   const { tests, exitCode } = settle({ view, findings, causes, explained, checks: allChecks, ...options });
   return { view, exitCode, standing: tests[0]?.standing };
 }

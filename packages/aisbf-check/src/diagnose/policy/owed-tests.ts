@@ -7,7 +7,7 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { specOfCase } from '../facts/spec-cases.js';
 
 export const lacksPermission = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
+  testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
 
 const lacksSpends = (testCase: JudgedCase): boolean =>
   decodePermissionSets(dataString(testCase, 'allow') ?? '').every((permissions) => permissions.includes('spends'));
@@ -24,9 +24,9 @@ export interface OwedOptions {
  * Only a waiver or a baseline then lets the run pass. A filter or a drain releases a test earlier, by keeping it out of the run.
  */
 export function isResultOwed(testCase: JudgedCase, view: RunView, { failOn, mayOnlyRead = false }: OwedOptions = {}): boolean {
-  const { cell, verdict } = testCase;
-  if (verdict.status !== 'unknown' && verdict.status !== 'not-evaluated') return false;
-  if (predatesRevision(view.ctx, 12) || declaredSpecNameOf(view.ctx.cluster, cell) === undefined) return false;
+  const { test, result } = testCase;
+  if (result.status !== 'unknown' && result.status !== 'not-evaluated') return false;
+  if (predatesRevision(view.ctx, 12) || declaredSpecNameOf(view.ctx.cluster, test) === undefined) return false;
   // The route does not list this identity, and another one calls it.
   if (dataString(testCase, 'because') === 'not-a-caller') return false;
   const spec = specOfCase(view, testCase);

@@ -79,14 +79,14 @@ describe('the exit code', () => {
       ({ model }) => !model.startsWith('alpha/') && model !== 'autoselect:coding-default',
     );
     const { view } = diagnosedRerun({ record, cluster: { routes }, checks: checksNamed('node-health', 'route-matrix', 'latency', 'cost') });
-    expect(view.cells.some(({ verdict }) => verdict.code === 'withheld')).toBe(true);
+    expect(view.cases.some(({ result }) => result.code === 'withheld')).toBe(true);
     expect(codeOf(view)).toBe(2);
   });
 
   describe('with a required check', () => {
     /** Returns the healthy lab, changed so that shared-cache does not apply. */
     const without = (cluster: Partial<Cluster>, record: Partial<RunRecord> = {}) => {
-      const view = { ...withCluster(well, cluster), cells: well.cells.filter(({ cell }) => cell.check !== 'shared-cache') };
+      const view = { ...withCluster(well, cluster), cases: well.cases.filter(({ test }) => test.check !== 'shared-cache') };
       const notApplicable = [
         ...(well.record.planned?.notApplicable ?? []),
         { check: 'shared-cache', why: 'no Redis is declared; declare redis: {}' },
@@ -126,7 +126,7 @@ describe('the exit code', () => {
   });
 
   it('is 2 where nothing was planned', () => {
-    const view = { ...well, cells: [] };
+    const view = { ...well, cases: [] };
     expect(settle({ view, findings: [], explained: new Set(), checks: [] }).exitCode).toBe(2);
   });
 });
@@ -149,7 +149,7 @@ describe('the options of Vitest', () => {
   it('mustRunOneOf blocks the run only if none of its tests ran', () => {
     const view = withCluster(wellBut(budget), { allow: ['mutates'] });
     const cacheTestsOn = (...nodes: readonly unknown[]) =>
-      new Set(view.cells.filter(({ cell }) => cell.check === 'shared-cache' && nodes.includes(cell.node)).map(({ id }) => id));
+      new Set(view.cases.filter(({ test }) => test.check === 'shared-cache' && nodes.includes(test.node)).map(({ id }) => id));
     expect(settled(view, { mustRunOneOf: cacheTestsOn('aisbf-3') }).exitCode).toBe(2);
     expect(settled(view, { mustRunOneOf: cacheTestsOn('aisbf-2', 'aisbf-3') }).exitCode).toBe(0);
   });

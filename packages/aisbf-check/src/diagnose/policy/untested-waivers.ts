@@ -18,7 +18,7 @@ function concernsSpec(waiver: Waiver, spec: string): boolean {
 function lacksResult(view: RunView, spec: string): boolean {
   const tests = casesBySpec(view).get(spec) ?? [];
   if (tests.length === 0) return true;
-  return tests.some(({ verdict: { status } }) => status !== 'pass' && status !== 'fail');
+  return tests.some(({ result: { status } }) => status !== 'pass' && status !== 'fail');
 }
 
 const hasTestedDatabaseOf = (view: RunView, waiver: Waiver): boolean =>
@@ -40,6 +40,6 @@ export function isUntested(view: RunView, waiver: Waiver): boolean {
 
   // Only chats show that a provider or a route fails.
   if (view.ctx.cluster.allow.includes('spends')) return false;
-  const unsent = view.cells.filter((testCase) => dataString(testCase, 'because') === 'effect-not-allowed');
-  return definition.layer === 'provider' || unsent.some(({ cell }) => names(waiver, 'route', cell.route));
+  const unsent = view.cases.filter((testCase) => dataString(testCase, 'because') === 'effect-not-allowed');
+  return definition.layer === 'provider' || unsent.some(({ test }) => names(waiver, 'route', test.route));
 }

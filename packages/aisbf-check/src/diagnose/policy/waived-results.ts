@@ -8,7 +8,7 @@ import { isAbout } from './waivers.js';
 
 /** A store or a setting is shared by all tests. A test through the balancer may reach any node. */
 function involves(testCase: JudgedCase, { factor, level }: Suspect): boolean {
-  if (factor === 'node') return (testCase.cell.node ?? level) === level;
+  if (factor === 'node') return (testCase.test.node ?? level) === level;
   if (factor === 'identity' || factor === 'route' || factor === 'entry') return testCase.factors[factor] === level;
   return factor !== 'provider' || providersOf(testCase).includes(level);
 }
@@ -21,10 +21,10 @@ function involvesEachKind(testCase: JudgedCase, suspects: readonly Suspect[]): b
 const blames = ({ culprits }: Finding, provider: string): boolean =>
   culprits.some(({ factor, level }) => factor === 'provider' && level === provider);
 
-function namesOnlyOtherSpecs(finding: Finding, { cell }: JudgedCase, { ctx: { cluster } }: RunView): boolean {
+function namesOnlyOtherSpecs(finding: Finding, { test }: JudgedCase, { ctx: { cluster } }: RunView): boolean {
   const blamedSpecs = finding.culprits.filter(({ factor }) => factor === 'spec');
-  if (blamedSpecs.length > 0 && !blamedSpecs.some(({ level }) => level === specNameOf(cell))) return true;
-  const spec = specOf(cluster, cell);
+  if (blamedSpecs.length > 0 && !blamedSpecs.some(({ level }) => level === specNameOf(test))) return true;
+  const spec = specOf(cluster, test);
   if (spec === undefined || finding.waived?.baseline !== undefined) return false;
   const waivers = cluster.waivers.filter((waiver) => isAbout(waiver, finding));
   return waivers.length > 0 && waivers.every(({ specs }) => specs?.includes(spec.name) === false);
@@ -46,7 +46,7 @@ export function waivesMissingResult(
   // Such a test names each provider that is down, and any of them alone would keep it from a result.
   if (dataString(testCase, 'because') === 'member-down')
     return providersOf(testCase).every((provider) => waived.some((finding) => ownFindings.includes(finding) && blames(finding, provider)));
-  const isSpec = specOf(view.ctx.cluster, testCase.cell) !== undefined;
+  const isSpec = specOf(view.ctx.cluster, testCase.test) !== undefined;
   if (!isSpec) return true;
   const needsWaivedComponent = waived.some((finding) => ownFindings.includes(finding) || involvesEachKind(testCase, finding.culprits));
   return needsWaivedComponent || passedOnOtherTarget(view, testCase);

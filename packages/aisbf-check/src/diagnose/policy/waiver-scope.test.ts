@@ -109,7 +109,7 @@ describe('a spec on n1 that a waived failure kept from being sent', () => {
   });
 });
 
-it.each<[Partial<Waiver>, JudgedCase['verdict']['status'][], boolean]>([
+it.each<[Partial<Waiver>, JudgedCase['result']['status'][], boolean]>([
   [{ culprits: ['s'] }, [], true],
   [{ culprits: ['spec:s'] }, ['pass', 'unknown'], true],
   [{ culprits: ['s'] }, ['pass', 'fail'], false],

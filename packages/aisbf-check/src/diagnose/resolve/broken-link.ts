@@ -18,7 +18,7 @@ const DROPPED_CONNECTION_FINDINGS: readonly string[] = ['node-drops-connections'
 const STORE_NAMES: Readonly<Record<string, string>> = { mysql: 'MySQL', redis: 'Redis' };
 
 /** Identifies a test case without its vantage point, so that the same test has the same key from every machine. */
-export const keyAcrossVantages = ({ cell: { vantage, ...testCase } }: JudgedCase): string =>
+export const keyAcrossVantages = ({ test: { vantage, ...testCase } }: JudgedCase): string =>
   JSON.stringify(Object.entries(testCase).toSorted());
 
 const gotNoResponse = (testCase: JudgedCase): boolean => hasCode(testCase, 'no-answer', 'store-unreachable');
@@ -26,7 +26,7 @@ const gotNoResponse = (testCase: JudgedCase): boolean => hasCode(testCase, 'no-a
 /** True if the test case got no response over the link that the claim is about. The balancer (the `entry`) has a link of its own. */
 function failedOnLinkOf(testCase: JudgedCase, { finding }: Claim): boolean {
   const blamesBalancer = finding.culprits.some(({ factor }) => factor === 'entry');
-  const usedBalancer = testCase.cell.entry === 'balancer';
+  const usedBalancer = testCase.test.entry === 'balancer';
   return gotNoResponse(testCase) && usedBalancer === blamesBalancer;
 }
 
@@ -41,7 +41,7 @@ function vantagesWithResponse(failures: readonly JudgedCase[], otherVantages: re
   const failureKeys = new Set(failures.map(keyAcrossVantages));
   const isSameTestWithResponse = (testCase: JudgedCase): boolean =>
     reachedComponent(testCase) && failureKeys.has(keyAcrossVantages(testCase));
-  return otherVantages.filter(({ cells }) => cells.some(isSameTestWithResponse)).map(({ vantage }) => vantage);
+  return otherVantages.filter(({ cases }) => cases.some(isSameTestWithResponse)).map(({ vantage }) => vantage);
 }
 
 /** Chooses the wording (`variant`). It names the claim's first suspect as the far end of the link, or else says "any node". */

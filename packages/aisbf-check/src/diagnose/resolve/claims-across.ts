@@ -61,8 +61,8 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
 function vantagesWhereTestsPass(equalClaims: readonly VantageClaim[], vantages: readonly VantageView[]): readonly string[] {
   const failures = equalClaims.flatMap(({ view, claim }) => casesWithIds(view, claim.explains).filter(isFailedCase));
   const failedKeys = new Set(failures.map(keyAcrossVantages));
-  const sameTestsFrom = ({ cells }: VantageView): readonly JudgedCase[] =>
-    cells.filter((testCase) => isConclusive(testCase) && failedKeys.has(keyAcrossVantages(testCase)));
+  const sameTestsFrom = ({ cases }: VantageView): readonly JudgedCase[] =>
+    cases.filter((testCase) => isConclusive(testCase) && failedKeys.has(keyAcrossVantages(testCase)));
   const claimingVantages = equalClaims.map(({ view }) => view);
   const otherVantages = vantages.filter((vantage) => !claimingVantages.includes(vantage));
   if (otherVantages.flatMap(sameTestsFrom).some(isFailedCase)) return [];

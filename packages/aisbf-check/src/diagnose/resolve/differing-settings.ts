@@ -51,7 +51,7 @@ export const isDifference = (testCase: JudgedCase): boolean =>
 export const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
   claim.rule === 'inventory' ? casesWithIds(view, claim.explains).filter(isDifference) : [];
 
-export const settingNameOf = (comparison: JudgedCase): string | undefined => comparison.cell.part;
+export const settingNameOf = (comparison: JudgedCase): string | undefined => comparison.test.part;
 
 /** False for `root` (`GET /`) and `models`. Those are compared like settings, but mostly list the ids of the providers and routes again. */
 export const isOfSetting = (comparison: JudgedCase): boolean => !['root', 'models'].includes(settingNameOf(comparison) ?? '');

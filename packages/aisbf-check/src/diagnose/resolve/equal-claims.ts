@@ -97,16 +97,16 @@ function responsesOf(view: RunView, failures: readonly JudgedCase[]): readonly s
   const responses = failures.map((failure) => {
     const [error] = errorResponsesOf(view, [failure]);
     if (error !== undefined) return `${error.http.status} ${withoutIds(errorTextOf(error))}`;
-    return withoutIds(dataString(failure, 'received') ?? failure.verdict.code);
+    return withoutIds(dataString(failure, 'received') ?? failure.result.code);
   });
   return unique(responses).toSorted();
 }
 
 const resultCodesOf = (failures: readonly JudgedCase[]): readonly string[] =>
-  unique(failures.map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
+  unique(failures.map(({ test, result }) => `${test.check} ${result.code}`)).toSorted();
 
 function settingValuesOf(failures: readonly JudgedCase[]): readonly string[] {
-  const values = failures.map(({ verdict }) => verdict.data['value']).filter((value) => value !== undefined);
+  const values = failures.map(({ result }) => result.data['value']).filter((value) => value !== undefined);
   return unique(values.map((value) => JSON.stringify(value)));
 }
 

@@ -41,7 +41,7 @@ export function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source
 function usesComponent(view: RunView, testCase: JudgedCase, { kind, id }: Component): boolean {
   if (kind === 'node') return servingNodeOf(testCase) === id;
   const isBalancer = kind !== 'store';
-  if (isBalancer) return testCase.cell.entry === 'balancer';
+  if (isBalancer) return testCase.test.entry === 'balancer';
   // A login to the dashboard reads the account from MySQL.
   if (id === 'mysql' && isOfCheck(testCase, 'dashboard-session')) return true;
   const { byCheck, byToken } = neededStores(view, testCase);

@@ -17,7 +17,7 @@ import { type Component, isAffectedBy, type Source } from './failure-source.js';
  */
 export const mergeBySource: ReviseClaims = (view, proposed) => {
   const isFromSeveralMachines = view.vantages !== undefined;
-  if (isFromSeveralMachines || !view.cells.some(didNotPass)) return proposed;
+  if (isFromSeveralMachines || !view.cases.some(didNotPass)) return proposed;
   let claims = proposed;
   for (const source of failureOriginsIn(requestSeriesOfRun(view))) claims = mergeClaimsOfSource(view, claims, source);
   return claims;
@@ -29,7 +29,7 @@ export const mergeBySource: ReviseClaims = (view, proposed) => {
  */
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Source): readonly Claim[] {
   // First, find the test cases that the source may have affected, and the claims about them.
-  const affectedCases = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
+  const affectedCases = view.cases.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
   if (failuresAt(source, affectedCases).length === 0) return claims;
   const affectedIds = new Set(affectedCases.map(({ id }) => id));
   const relatedClaims = claims.filter(({ explains }) => explains.some((id) => affectedIds.has(id)));

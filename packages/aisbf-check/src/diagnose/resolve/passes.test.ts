@@ -63,10 +63,10 @@ function allChatsAreSlow(): RunView {
 
 function chatsAreFlaky(): RunView {
   const view = viewOf('healthy-lab');
-  const cells = view.cells.map((testCase) =>
-    testCase.cell.check === 'route-matrix' ? { ...testCase, verdict: { ...testCase.verdict, flaky: true as const } } : testCase,
+  const cases = view.cases.map((testCase) =>
+    testCase.test.check === 'route-matrix' ? { ...testCase, result: { ...testCase.result, flaky: true as const } } : testCase,
   );
-  return { ...view, cells };
+  return { ...view, cases };
 }
 
 function secondNodeHangsBehindBalancer(): RunView {

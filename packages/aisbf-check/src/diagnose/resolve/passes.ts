@@ -69,7 +69,7 @@ const addFailedSpecs: ReviseClaims = (view, claims) => [...claims, ...claimsForS
 
 /** The run skips the routes over a failing provider, to protect it. This reports that provider if no claim explains the skipped tests. */
 const addSkippedRoutes: ReviseClaims = (view, claims) => {
-  const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
+  const causes = claims.map(({ finding, explains }) => ({ finding, cases: explains }));
   // `missingResults` adds the skipped tests that follow from a claim which does not list them. That is slow, and most runs skip no route,
   // so the set is passed as a function.
   const explainedIds = () => new Set([...explainedBy(claims), ...missingResults(view, causes)]);

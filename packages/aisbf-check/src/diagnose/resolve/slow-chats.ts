@@ -53,7 +53,7 @@ function isOnlyAboutSlowChats(view: RunView, claim: Claim): boolean {
   return failures.every(isSlowChat);
 }
 
-const isSlowChat = (failure: JudgedCase): boolean => failure.cell.route !== undefined && failedWith(failure, 'too-slow');
+const isSlowChat = (failure: JudgedCase): boolean => failure.test.route !== undefined && failedWith(failure, 'too-slow');
 
 /** The rule `exceeded-limits` reports one route, whose limit may be too tight. `every-node-slow` blames the whole cluster already. */
 const isPlausibleAlone = ({ rule, finding }: Claim): boolean => rule === 'exceeded-limits' || finding.id === 'every-node-slow';

@@ -13,7 +13,7 @@ import { explainedBy, type ReviseClaims } from './claim-helpers.js';
  * chats with `alpha`. This pass takes them off that list, so that both problems are reported.
  */
 export const detachUnrelatedCooldowns: ReviseClaims = (view, claims) => {
-  if (!view.cells.some(isBlockedByCooldown)) return claims;
+  if (!view.cases.some(isBlockedByCooldown)) return claims;
   const isFailureClaim = (claim: Claim): boolean => casesWithIds(view, claim.explains).some(isFailedCase);
   const inconclusiveClaims = claims.filter((claim) => !isFailureClaim(claim));
   const cooldownCases = casesWithIds(view, explainedBy(inconclusiveClaims)).filter(isBlockedByCooldown);
@@ -23,7 +23,7 @@ export const detachUnrelatedCooldowns: ReviseClaims = (view, claims) => {
 /** A test that ran into a cooldown stays with the claim only if the claim has a failed call to one of the test's providers. */
 function withoutUnrelatedCases(view: RunView, claim: Claim, cooldownCases: readonly JudgedCase[]): Claim {
   const failedCalls = casesWithIds(view, claim.explains).filter(
-    (testCase) => isFailedCase(testCase) && isProviderCode(testCase.verdict.code),
+    (testCase) => isFailedCase(testCase) && isProviderCode(testCase.result.code),
   );
   const failedProviders = failedCalls.flatMap(providersOf);
   const unrelatedCases = cooldownCases.filter((testCase) => intersection(providersOf(testCase), failedProviders).length === 0);

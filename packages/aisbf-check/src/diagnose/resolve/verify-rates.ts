@@ -81,9 +81,9 @@ export function componentsAtFault({ kind, suspects }: Blame, failure: JudgedCase
  */
 export function passesDifferingOnlyIn(kind: FactorName, view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
   const fieldsToMatch = fieldsIndependentOf([{ factor: kind }]);
-  const keyOf = ({ cell }: JudgedCase): string => caseKeyBy(fieldsToMatch, cell);
+  const keyOf = ({ test }: JudgedCase): string => caseKeyBy(fieldsToMatch, test);
   const failedKeys = new Set(failures.map(keyOf));
-  const checks = unique(failures.map(({ cell }) => cell.check));
+  const checks = unique(failures.map(({ test }) => test.check));
   return checks
     .flatMap((check) => casesOfCheck(view, check))
     .filter((testCase) => isPassedCase(testCase) && failedKeys.has(keyOf(testCase)));

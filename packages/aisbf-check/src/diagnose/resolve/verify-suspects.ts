@@ -38,7 +38,7 @@ export function hasRefutedSuspect(view: RunView, claim: Claim): boolean {
 function failuresAmong(view: RunView, caseIds: readonly CaseId[]): readonly JudgedCase[] {
   const cases = casesWithIds(view, caseIds);
   const failed = cases.filter(isFailedCase);
-  return failed.length > 0 ? failed : cases.filter(({ verdict }) => verdict.status === 'unknown');
+  return failed.length > 0 ? failed : cases.filter(({ result }) => result.status === 'unknown');
 }
 
 /**
@@ -59,10 +59,10 @@ function failsMostlyWithoutSuspects(blame: Blame): boolean {
 }
 
 /** For a test through the balancer, returns the nodes that sent it a server error, or did not respond to a `GET /` while it waited. */
-function failingNodesBehindBalancer(view: RunView, { cell, verdict }: JudgedCase): readonly string[] {
-  if (cell.entry !== 'balancer') return [];
-  return verdict.evidence.flatMap((requestKey) => {
-    const observation = view.seen.get(requestKey);
+function failingNodesBehindBalancer(view: RunView, { test, result }: JudgedCase): readonly string[] {
+  if (test.entry !== 'balancer') return [];
+  return result.evidence.flatMap((requestKey) => {
+    const observation = view.responses.get(requestKey);
     const silentNodes = observation?.sideProbe?.silentNodes ?? [];
     const { status = 0, servedBy } = httpResponseOf(observation) ?? {};
     return status >= 500 && servedBy?.node !== undefined ? [...silentNodes, servedBy.node] : silentNodes;

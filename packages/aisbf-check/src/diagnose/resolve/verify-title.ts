@@ -43,7 +43,7 @@ export function isTitleContradicted(view: RunView, claim: Claim): boolean {
 
   const successes = new Set(findSuccesses(view));
   // The first key in a result's evidence is that of the request on which the test case failed.
-  const failedKeys = new Set(failuresOf(view, claim).map(({ verdict }) => verdict.evidence[0]));
+  const failedKeys = new Set(failuresOf(view, claim).map(({ result }) => result.evidence[0]));
   // A test may fail on a request that succeeded, for example because it was slow. Such a request does not mark the start of the fault.
   const failedRequests = sentExchanges(view).filter((sent) => failedKeys.has(sent.request.key) && !successes.has(sent));
   // A request is sent at `fromMs` and ends at `toMs`. Without a failed request, this is `Infinity`, and nothing contradicts the title.

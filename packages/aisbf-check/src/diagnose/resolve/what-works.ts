@@ -142,7 +142,7 @@ function failuresLinkedTo(view: RunView, setting: DifferingSetting, candidates: 
 /** Returns the nodes that the claim suspects, and those on which its tests failed without going through the balancer. */
 function nodesInvolvedIn(view: RunView, claim: Claim): readonly string[] {
   const failuresOnNodes = failuresOf(view, claim).filter(isDirect);
-  return [...suspectsOf(claim, 'node'), ...failuresOnNodes.map(({ cell }) => cell.node ?? '')];
+  return [...suspectsOf(claim, 'node'), ...failuresOnNodes.map(({ test }) => test.node ?? '')];
 }
 
 interface Sides {
@@ -168,7 +168,7 @@ function splitNodesByOutcome(view: RunView, setting: DifferingSetting, failures:
   const failedCalls = calls.filter(isProviderError);
 
   const nodesWithSameValueAs = (cases: readonly JudgedCase[], chats: readonly Exchange[]): readonly string[] => {
-    const nodes = new Set([...cases.map(({ cell }) => cell.node), ...chats.map(nodeOfChat)]);
+    const nodes = new Set([...cases.map(({ test }) => test.node), ...chats.map(nodeOfChat)]);
     return setting.nodeGroups.filter((group) => group.some((node) => nodes.has(node))).flat();
   };
   const failingNodes = nodesWithSameValueAs(comparedCases.filter(isFailedCase), failedCalls);

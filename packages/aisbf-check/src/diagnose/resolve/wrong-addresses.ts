@@ -49,7 +49,7 @@ export const blameFileForWrongAddresses: ReviseClaims = (view, claims) => {
   const addresses = wrongAddresses(view);
   const usesWrongAddress = (testCase: JudgedCase): boolean =>
     addresses.some(({ node }) =>
-      node === undefined ? testCase.cell.entry === 'balancer' : isDirect(testCase) && testCase.cell.node === node,
+      node === undefined ? testCase.test.entry === 'balancer' : isDirect(testCase) && testCase.test.node === node,
     );
   const isEffect = (claim: Claim): boolean => {
     const failures = failuresOf(view, claim);
@@ -64,7 +64,7 @@ export const blameFileForWrongAddresses: ReviseClaims = (view, claims) => {
     finding: { id: 'requests-fail', variant: 'address-in-file', values: { paths, targets } },
     suspects: [],
     facts: [`the address of ${targets} ends in ${paths}, and does not return the index of AISBF`],
-    explains: view.cells.filter(didNotPass).filter(usesWrongAddress),
+    explains: view.cases.filter(didNotPass).filter(usesWrongAddress),
   });
   return replacing(claims, effects, absorbing(cause, effects));
 };

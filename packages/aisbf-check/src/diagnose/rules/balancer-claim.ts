@@ -12,7 +12,7 @@ const probeEachNodeTwice = (view: RunView): string => balancerLoopCommand(view, 
 
 export function claimAgainstBalancer(rule: string, view: RunView, overrides: BalancerClaimParts): Claim {
   // If only reach test cases fail, there is no failed request to repeat. The command then shows which nodes the balancer chooses.
-  const isOnlyAboutReach = overrides.explains.every(({ cell }) => cell.part === 'reach');
+  const isOnlyAboutReach = overrides.explains.every(({ test }) => test.part === 'reach');
   return makeClaim(rule, {
     suspects: [balancerSuspect],
     next: isOnlyAboutReach ? probeEachNodeTwice(view) : undefined,

@@ -68,14 +68,14 @@ function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[]): 
   const errorRequestKeys = new Set(errors.map(({ request }) => request.key));
   const summaryCase = balancerReadsCase(view);
   const chats = [...casesOfCheck(view, 'route-matrix'), ...casesOfCheck(view, 'streaming')].filter((testCase) => {
-    const [decisiveRequestKey = ''] = testCase.verdict.evidence;
+    const [decisiveRequestKey = ''] = testCase.result.evidence;
     const isFailedOrBlocked = isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
-    return testCase.cell.entry === BALANCER && isFailedOrBlocked && errorRequestKeys.has(decisiveRequestKey);
+    return testCase.test.entry === BALANCER && isFailedOrBlocked && errorRequestKeys.has(decisiveRequestKey);
   });
   const includesSummaryCase =
     summaryCase !== undefined &&
     failedWith(summaryCase, 'balancer-failed') &&
-    summaryCase.verdict.evidence.some((key) => errorRequestKeys.has(key));
+    summaryCase.result.evidence.some((key) => errorRequestKeys.has(key));
   // While the balancer generates errors, too few requests may get through to reach every node.
   return [...chats, ...(includesSummaryCase ? [summaryCase] : []), ...balancerReachCases(view).filter(isBlockedByOtherFailure)];
 }
@@ -142,7 +142,7 @@ interface AbortedChat {
 
 function abortedChats(view: RunView, errors: readonly ExchangeWithResponse[]): readonly AbortedChat[] {
   return casesFailedBy(view, errors).flatMap((testCase) => {
-    const exchange = testCase.cell.route === undefined ? undefined : decisiveExchange(view, testCase);
+    const exchange = testCase.test.route === undefined ? undefined : decisiveExchange(view, testCase);
     if (exchange === undefined) return [];
     const completedDirectly = sameChatOnEachNode(view, testCase).filter(isPassedCase);
     const directTimesMs = completedDirectly.flatMap((chat) => decisiveExchange(view, chat)?.tookMs ?? []);

@@ -63,9 +63,9 @@ function claimsForCutOffNodes(view: RunView): readonly Claim[] {
       explains: [
         ...balancerReadsExplainedBy(view, cutOffNodes),
         ...cutOffNodes.flatMap((node) => balancerChatsExplainedBy(view, node, gotNoNodeResponse)),
-        ...view.cells.filter(
+        ...view.cases.filter(
           (testCase) =>
-            testCase.cell.entry === 'balancer' &&
+            testCase.test.entry === 'balancer' &&
             isServedBy(testCase, cutOffNodes) &&
             (gotNoNodeResponse(testCase) || isBlockedByOtherFailure(testCase)),
         ),

@@ -22,7 +22,7 @@ const MIN_REJECTIONS = 5;
 
 /** Returns how often the request was rate-limited and sent again after a wait. */
 const retryCountOf = (view: RunView, { request }: ExchangeWithResponse): number =>
-  view.seen.get(request.key)?.admission?.limited?.times ?? 0;
+  view.responses.get(request.key)?.admission?.limited?.times ?? 0;
 
 /** True for a rate-limit response. The identity that tests the rate limit provokes such responses on purpose, so it does not count. */
 const isRateLimitResponse = ({ http, request }: ExchangeWithResponse): boolean =>
@@ -75,17 +75,17 @@ function rejectionClaims(view: RunView, isLimitOnEveryNode: boolean): readonly C
   if (rejections.length === 0) return [];
   // A dashboard page does not show which component sent it. Such a page counts if its status and body equal those of a rejection.
   const rejectionTexts = new Set(rejections.map(({ http }) => `${http.status} ${http.body}`));
-  const rejectedPages = httpExchanges(view.seen.all()).filter(
+  const rejectedPages = httpExchanges(view.responses.all()).filter(
     ({ reading, http }) => reading.author === 'unknown' && rejectionTexts.has(`${http?.status} ${http?.body}`),
   );
   const rejectedKeys = new Set([...rejections, ...rejectedPages].map(({ request }) => request.key));
   const failedForOtherReason = (key: string): boolean => {
     if (rejectedKeys.has(key)) return false;
-    const observation = view.seen.get(key);
+    const observation = view.responses.get(key);
     return observation?.outcome.kind === 'unanswered' || (httpResponseOf(observation)?.status ?? 0) >= 500;
   };
-  const explains = view.cells.filter(didNotPass).filter(({ verdict }) => {
-    const requestKeys = verdict.evidence;
+  const explains = view.cases.filter(didNotPass).filter(({ result }) => {
+    const requestKeys = result.evidence;
     return requestKeys.some((key) => rejectedKeys.has(key)) && !requestKeys.some(failedForOtherReason);
   });
   const hitsRoutes = explains.some((testCase) => isOfCheck(testCase, 'route-matrix'));

@@ -27,7 +27,7 @@ import type { Claim } from '../rule.js';
  */
 export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   return differences.filter((testCase) => {
-    const { node = '', check, part } = testCase.cell;
+    const { node = '', check, part } = testCase.test;
     if (gap.lacking.includes(node)) return true;
     if (!gap.having.includes(node)) return false;
     if (failedWith(testCase, 'differs-no-majority')) return true;
@@ -69,9 +69,9 @@ function findingOf(view: RunView, { items, having, lacking, emptyKind }: ConfigG
 }
 
 function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly JudgedCase[] {
-  return view.cells.filter((testCase) => {
+  return view.cases.filter((testCase) => {
     const node = servingNodeOf(testCase);
-    const needsItems = routes.includes(testCase.cell.route ?? '');
+    const needsItems = routes.includes(testCase.test.route ?? '');
     const ranOnOtherNode = node !== undefined && !lacking.includes(node);
     if (!needsItems || ranOnOtherNode) return false;
     return isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'));
@@ -88,7 +88,7 @@ function missingText(view: RunView, { items, emptyKind }: ConfigGap): string {
 export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
   const { having, lacking, routes } = gap;
   const neededBy = `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${joinAllNames(routes)}; `;
-  const differingListings = unique(differences.flatMap(({ cell }) => cell.part ?? []));
+  const differingListings = unique(differences.flatMap(({ test }) => test.part ?? []));
   return makeClaim('inventory', {
     finding: findingOf(view, gap),
     suspects: lacking.map(nodeSuspect),

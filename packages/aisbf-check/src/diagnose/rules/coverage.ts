@@ -38,16 +38,16 @@ function missingUserFindings({ ctx: { cluster }, record }: RunView): readonly Fi
 }
 
 function skippedLoginFindings(view: RunView): readonly Finding[] {
-  const skipped = view.cells.filter(
-    ({ verdict: { data } }) => data['isLoginUnchecked'] === true || data['because'] === 'would-delete-account',
+  const skipped = view.cases.filter(
+    ({ result: { data } }) => data['isLoginUnchecked'] === true || data['because'] === 'would-delete-account',
   );
   const [first] = skipped;
   if (first === undefined || view.ctx.legacyLogins) return [];
   const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'dashboard' }];
-  const checks = uniq(skipped.map(({ cell }) => cell.check));
+  const checks = uniq(skipped.map(({ test }) => test.check));
   return [
     {
-      ...describeFinding({ id: 'coverage-too-small', variants: ['login'], values: { reason: upperFirst(first.verdict.reason) } }, suspects),
+      ...describeFinding({ id: 'coverage-too-small', variants: ['login'], values: { reason: upperFirst(first.result.reason) } }, suspects),
       culprits: suspects,
       evidence: {
         inside: { failed: 0, of: 0 },

@@ -48,7 +48,7 @@ interface AuthFacts {
 
 /** Returns the identity of a test case. For the check `consistency`, it is the `as` of the cluster file's entry with the id `part`. */
 function identityUsedBy(view: RunView, testCase: JudgedCase): string | undefined {
-  const { identity, part } = testCase.cell;
+  const { identity, part } = testCase.test;
   if (identity !== undefined) return identity;
   if (!isOfCheck(testCase, 'consistency')) return undefined;
   return view.ctx.cluster.consistency.find(({ id }) => id === part)?.as;
@@ -63,18 +63,18 @@ function kindShownByRefusals(cases: readonly JudgedCase[]): 'global' | 'user' | 
 
 /** Returns all blocked test cases. The list is empty if an accepted identity of the same kind could have replaced the identity `id`. */
 function blockedWithoutIdentity(view: RunView, authFacts: AuthFacts, id: string): readonly JudgedCase[] {
-  const refused = tokenAcceptanceCases(view).filter((testCase) => testCase.cell.identity === id);
+  const refused = tokenAcceptanceCases(view).filter((testCase) => testCase.test.identity === id);
   const declaredKind = identityOf(view, id)?.kind;
   const trueKind = kindShownByRefusals(refused) ?? declaredKind;
   const substitutes = view.ctx.cluster.identities.filter(
     (other) => other.id !== id && (other.kind === trueKind || other.kind === declaredKind) && authFacts.accepted.has(other.id),
   );
   const hasSubstitute = (kind: string | undefined): boolean => substitutes.some((other) => other.kind === kind);
-  return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlockedByOtherFailure);
+  return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cases.filter(isBlockedByOtherFailure);
 }
 
 function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
-  const casesOfIdentity = view.cells.filter((testCase) => identityUsedBy(view, testCase) === id);
+  const casesOfIdentity = view.cases.filter((testCase) => identityUsedBy(view, testCase) === id);
   // A token that is declared as the wrong kind also contradicts its database row (`row-differs`).
   // Nodes then reject it where it should work (`refused`), and accept it where it should not (`let-in`).
   const failuresOfIdentity = casesOfIdentity.filter(
@@ -83,11 +83,11 @@ function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusal
       failedWith(testCase, 'row-differs') ||
       (isOfCheck(testCase, 'auth-matrix') && failedWith(testCase, 'refused', 'let-in')),
   );
-  const refusedChats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused');
+  const refusedChats = view.cases.filter((testCase) => testCase.result.status === 'unknown' && dataString(testCase, 'chat') === 'refused');
   // Some test cases name no identity. An `unknown-token` rejection in such a test case is not blamed on a user.
   const attributableRefusals = isUser(view, id) ? refusals.filter((refusal) => refusal !== 'unknown-token') : refusals;
-  const refusedWithoutIdentity = view.cells.filter(
-    (testCase) => testCase.cell.identity === undefined && wasRejectedAs(testCase, ...attributableRefusals),
+  const refusedWithoutIdentity = view.cases.filter(
+    (testCase) => testCase.test.identity === undefined && wasRejectedAs(testCase, ...attributableRefusals),
   );
   return [
     ...failuresOfIdentity,
@@ -131,14 +131,14 @@ function claimFor(
 }
 
 function claimsForIdentity(view: RunView, authFacts: AuthFacts, id: string, mistake: CredentialMistake): readonly Claim[] {
-  const cases = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === id && authFacts.authenticatingNodes.has(cell.node ?? ''));
+  const cases = tokenAcceptanceCases(view).filter(({ test }) => test.identity === id && authFacts.authenticatingNodes.has(test.node ?? ''));
   const refused = cases.filter((testCase) => wasRejectedAs(testCase, ...mistake.refusals));
   if (refused.length === 0 || cases.some(isPassedCase)) return [];
   if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, authFacts, id, mistake, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
   const relevantRefusals = isUser(view, id)
-    ? refused.filter((testCase) => !authFacts.onOtherDatabase.has(testCase.cell.node ?? ''))
+    ? refused.filter((testCase) => !authFacts.onOtherDatabase.has(testCase.test.node ?? ''))
     : refused;
   const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && isFailedCase(testCase));
   if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
@@ -159,11 +159,11 @@ const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
 /** Makes one claim for all users if the nodes read the declared database, but reject the token of every user as unknown. */
 function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[] {
   const cases = tokenAcceptanceCases(view).filter(
-    ({ cell }) => isUser(view, cell.identity) && authFacts.authenticatingNodes.has(cell.node ?? ''),
+    ({ test }) => isUser(view, test.identity) && authFacts.authenticatingNodes.has(test.node ?? ''),
   );
-  const users = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
+  const users = unique(cases.flatMap(({ test }) => test.identity ?? []));
   const readsDeclaredDatabase = casesOfCheck(view, 'shared-database').some(
-    (testCase) => testCase.cell.node !== undefined && isPassedCase(testCase),
+    (testCase) => testCase.test.node !== undefined && isPassedCase(testCase),
   );
   if (users.length < 2 || !readsDeclaredDatabase || !cases.every((testCase) => wasRejectedAs(testCase, 'unknown-token'))) return [];
   return [
@@ -173,7 +173,7 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
       facts: ['the nodes accept a new token in the declared database'],
       explains: [
         ...users.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
-        ...view.cells.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),
+        ...view.cases.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),
       ],
       ...(rejectsUsersOnOtherPaths(view) ? {} : MAY_BE_CLUSTER_WIDE),
     }),

@@ -9,7 +9,7 @@ import type { Rule } from '../rule.js';
 
 /** True if chats have shown that no node stores its responses under the declared prefix. */
 function isDeclaredPrefixUnused(view: RunView): boolean {
-  const writes = casesOfCheck(view, 'shared-cache').filter(({ cell }) => cell.part === 'write');
+  const writes = casesOfCheck(view, 'shared-cache').filter(({ test }) => test.part === 'write');
   return !writes.some(isPassedCase) && writes.some((write) => failedWith(write, 'key-nowhere', 'key-elsewhere'));
 }
 
@@ -20,7 +20,7 @@ function isDeclaredPrefixUnused(view: RunView): boolean {
 const isProbed = (view: RunView, neighbour: string): boolean =>
   casesOfCheck(view, 'prefix-isolation').some(
     (testCase) =>
-      testCase.cell.part === neighbour &&
+      testCase.test.part === neighbour &&
       (isPassedCase(testCase) ||
         failedWith(testCase, 'writes-into-ours') ||
         ['nowhere', 'state-unmeasured'].includes(dataString(testCase, 'because') ?? '')),
@@ -30,7 +30,7 @@ const isProbed = (view: RunView, neighbour: string): boolean =>
 export const defaultResponsePrefix: Rule = {
   id: 'default-response-prefix',
   propose(view) {
-    const keyScan = casesOfCheck(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
+    const keyScan = casesOfCheck(view, 'prefix-isolation').find(({ test }) => test.part === 'strays');
     if (keyScan === undefined || isDeclaredPrefixUnused(view)) return [];
     const neighbours = dataStrings(keyScan, 'possibleSharers').filter((name) => !isProbed(view, name));
     const prefixOfOurNode = dataString(keyScan, 'prefix');

@@ -13,7 +13,7 @@ import type { Rule } from '../rule.js';
 
 /** A user's own provider may have the id of a global one, so only calls of the global one count. */
 function nodesThatCalled(view: RunView, provider: string): readonly string[] {
-  return httpExchanges(view.seen.all()).flatMap(({ request: { to, chat }, reading }) => {
+  return httpExchanges(view.responses.all()).flatMap(({ request: { to, chat }, reading }) => {
     const isCall = chat?.kind === 'direct' && chat.providers?.includes(provider) === true && reading.meaning.code === 'completed';
     return isCall && to.kind === 'node' ? to.id : [];
   });
@@ -23,11 +23,11 @@ function nodesThatCalled(view: RunView, provider: string): readonly string[] {
 export const disabledIgnored: Rule = {
   id: 'disabled-ignored',
   propose(view) {
-    const failures = view.cells.filter(failsWith('disabled-ignored'));
+    const failures = view.cases.filter(failsWith('disabled-ignored'));
     return disabledInMysql(view).flatMap((provider) => {
       const reported = failures.map((failure) => dataObject(failure, 'ignoredBy')[provider]).filter(isJsonList);
       // The check also makes sure that nobody enabled the provider during the run, so chats count only without it.
-      const wasChecked = view.cells.some((testCase) => testCase.cell.part === 'disabled-providers' && isConclusive(testCase));
+      const wasChecked = view.cases.some((testCase) => testCase.test.part === 'disabled-providers' && isConclusive(testCase));
       const ignoring = wasChecked ? reported.flat() : nodesThatCalled(view, provider);
       const nodes = probedNodesOf(view).filter((node) => ignoring.includes(node));
       const others = difference(probedNodesOf(view), nodes);
@@ -38,9 +38,9 @@ export const disabledIgnored: Rule = {
         facts: [
           `MySQL: provider_manual_disabled has a row for ${provider}, for all users`,
           `${provider} is still in use on ${joinAllNames(nodes)}${others.length === 0 ? '' : `, but was not seen in use on ${joinAllNames(others)}`}`,
-          ...reasonsOf(view.cells.filter(failsWith('no-provider-state'))),
+          ...reasonsOf(view.cases.filter(failsWith('no-provider-state'))),
         ],
-        explains: [...view.cells.filter(failsWith('disabled-ignored', 'no-provider-state')), ...casesExplainedByProvider(view, provider)],
+        explains: [...view.cases.filter(failsWith('disabled-ignored', 'no-provider-state')), ...casesExplainedByProvider(view, provider)],
       });
       // The tests that fail because of it are those on the nodes that obey.
       return { ...claim, restsOn: failures.map(({ id }) => id), standsAlone: true };

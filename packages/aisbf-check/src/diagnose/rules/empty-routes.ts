@@ -12,7 +12,7 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
   const listingsWhereEmpty = nodeListings(view).filter((listings) => itemStateIn(listings, item) === 'empty');
   // If some node has members, the nodes differ, and the inventory rule names those that lack them.
   if (listingsWhereEmpty.length === 0 || nodeListings(view).some((listings) => itemStateIn(listings, item) === 'usable')) return [];
-  const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && isPassedCase(chat));
+  const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.test.route ?? '') && isPassedCase(chat));
   if (hasCompletedChat) return [];
   const emptyRotations = item.kind === 'autoselect' ? (listingsWhereEmpty[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
   const contents = emptyRotations.length === 0 ? 'has no members' : `has only rotations without members (${joinAllNames(emptyRotations)})`;
@@ -25,9 +25,9 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
     },
     suspects: routes.map((route) => ({ factor: 'route', level: route })),
     facts: [`the ${itemName(item)} ${contents} on ${plural(listingsWhereEmpty.length, 'node')}, so it cannot serve a chat`],
-    explains: view.cells.filter(
+    explains: view.cases.filter(
       (testCase) =>
-        routes.includes(testCase.cell.route ?? '') &&
+        routes.includes(testCase.test.route ?? '') &&
         (isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'))),
     ),
   });

@@ -79,7 +79,7 @@ function claimsForHangingControls(view: RunView, healthyNodes: readonly string[]
       finding: { id: 'every-chat-fails', variant: 'hangs' },
       suspects: [wholeClusterSuspect],
       facts: [`${plural(controls.length, 'chat')} with ${joinAllNames(providers)} timed out, and none completed on any node`],
-      explains: view.cells.filter((testCase) => timedOut(testCase) || isBlockedByOtherFailure(testCase)),
+      explains: view.cases.filter((testCase) => timedOut(testCase) || isBlockedByOtherFailure(testCase)),
       comparedWith: 'same-checks',
       ...alternativeSuspects('hangs', providers),
     }),
@@ -89,13 +89,13 @@ function claimsForHangingControls(view: RunView, healthyNodes: readonly string[]
 function propose(view: RunView): readonly Claim[] {
   const faultyNodes = brokenNodes(view);
   const healthyNodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
-  const chats = directChats(view).filter(({ cell }) => healthyNodes.includes(cell.node ?? ''));
+  const chats = directChats(view).filter(({ test }) => healthyNodes.includes(test.node ?? ''));
   const failures = chats.filter(isFailure);
   const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
   const providers = unique(failuresWithOneProvider.flatMap(providersOf));
-  const failsOnEveryNode = healthyNodes.length > 0 && healthyNodes.every((node) => failures.some(({ cell }) => cell.node === node));
+  const failsOnEveryNode = healthyNodes.length > 0 && healthyNodes.every((node) => failures.some(({ test }) => test.node === node));
   // If this run cannot reach MySQL or Redis either, that already explains the failures.
-  if (chats.some(isPassedCase) || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+  if (chats.some(isPassedCase) || view.cases.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   if (!failsOnEveryNode || providers.length < 2) return claimsForHangingControls(view, healthyNodes);
   // If all chats complete but exceed their latency limit, the finding about slow nodes covers them.
   if (failures.every(exceedsLatencyLimit)) return [];
@@ -105,8 +105,8 @@ function propose(view: RunView): readonly Claim[] {
       ...(wordingForDifferentErrors(view) ?? { finding: { id: 'every-chat-fails', variant }, facts: [] }),
       suspects: [wholeClusterSuspect],
       explains: [
-        ...view.cells.filter((testCase) => isFailure(testCase) && (testCase.cell.route !== undefined || isSlowOrTimedOut(testCase))),
-        ...view.cells.filter(isBlockedByOtherFailure),
+        ...view.cases.filter((testCase) => isFailure(testCase) && (testCase.test.route !== undefined || isSlowOrTimedOut(testCase))),
+        ...view.cases.filter(isBlockedByOtherFailure),
         ...balancerReadsExplainedBy(view, healthyNodes),
       ],
       comparedWith: 'same-checks',

@@ -49,13 +49,13 @@ function claimFor({ key, field, name, unit }: Limit, route: string, failures: re
 
 export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   return LIMITS.flatMap((limit) =>
-    [...groupedBy(casesOfCheck(view, limit.check), ({ cell }) => cell.route)].flatMap(([route, cases]) => {
+    [...groupedBy(casesOfCheck(view, limit.check), ({ test }) => test.route)].flatMap(([route, cases]) => {
       const failures = cases.filter((testCase) => failedWith(testCase, limit.code) && !explained.has(testCase.id));
-      const directCases = cases.filter(({ cell }) => cell.entry === 'direct');
+      const directCases = cases.filter(({ test }) => test.entry === 'direct');
       // An interrupted test case might still have stayed within the limit.
       const mayBeWithinLimit = (testCase: JudgedCase): boolean =>
         isPassedCase(testCase) || dataString(testCase, 'because') === 'interrupted';
-      const failingNodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
+      const failingNodes = unique(failures.flatMap(({ test }) => test.node ?? []));
       const failsOnEnoughNodes = failingNodes.length >= Math.min(MIN_FAILING_NODES, view.ctx.cluster.nodes.length);
       if (!failsOnEnoughNodes || directCases.some(mayBeWithinLimit)) return [];
       return [claimFor(limit, route, failures)];

@@ -12,11 +12,11 @@ import type { Claim } from '../rule.js';
 const MIN_FLAKY_TESTS = 4;
 
 const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn: (testCase: JudgedCase) => readonly string[] }[] = [
-  { factor: 'node', namesIn: ({ cell }) => (cell.node === undefined ? [] : [cell.node]) },
-  { factor: 'entry', namesIn: ({ cell }) => (cell.entry === 'balancer' ? ['balancer'] : []) },
+  { factor: 'node', namesIn: ({ test }) => (test.node === undefined ? [] : [test.node]) },
+  { factor: 'entry', namesIn: ({ test }) => (test.entry === 'balancer' ? ['balancer'] : []) },
   { factor: 'provider', namesIn: providersOf },
-  { factor: 'route', namesIn: ({ cell }) => (cell.route === undefined ? [] : [cell.route]) },
-  { factor: 'identity', namesIn: ({ cell }) => (cell.identity === undefined ? [] : [cell.identity]) },
+  { factor: 'route', namesIn: ({ test }) => (test.route === undefined ? [] : [test.route]) },
+  { factor: 'identity', namesIn: ({ test }) => (test.identity === undefined ? [] : [test.identity]) },
 ];
 
 function sharedComponents(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
@@ -48,7 +48,7 @@ function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): C
     attribution: shared.length === 0 ? 'unattributed' : 'ambiguous',
     facts: [
       shared.length === 0 ? 'they share no node, provider, route or identity' : `all of them share ${joinAllNames(names)}`,
-      ...flaky.slice(0, 1).map(({ id, verdict }) => `${id}: ${verdict.reason}`),
+      ...flaky.slice(0, 1).map(({ id, result }) => `${id}: ${result.reason}`),
     ],
     next: `aisbf-check explain ${check}`,
     explains: flaky,
@@ -62,13 +62,13 @@ export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]
   }
   const explained = new Set(otherClaims.flatMap(({ explains }) => explains));
   const slownessClaims = otherClaims.filter(({ explains }) => casesWithIds(view, explains).some(failedOnlyByTiming));
-  const flaky = view.cells.filter(
+  const flaky = view.cases.filter(
     (testCase) =>
-      testCase.verdict.flaky === true &&
+      testCase.result.flaky === true &&
       !explained.has(testCase.id) &&
       !isLateFromLocalCpuLoad(view, testCase) &&
       !isLateFromSlowComponent(testCase, slownessClaims),
   );
-  const flakyByCheck = [...groupedBy(flaky, ({ cell }) => cell.check)];
+  const flakyByCheck = [...groupedBy(flaky, ({ test }) => test.check)];
   return flakyByCheck.filter(([, cases]) => cases.length >= MIN_FLAKY_TESTS).map(([check, cases]) => claimFor(view, check, cases));
 }

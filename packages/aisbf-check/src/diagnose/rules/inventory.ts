@@ -43,7 +43,7 @@ const isOnUserRoute = (testCase: JudgedCase): boolean => dataString(testCase, 'k
 
 /** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
 const isUserOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean =>
-  isUser(view, testCase.cell.identity) && nodesWithoutAuth(view).has(testCase.cell.node ?? '');
+  isUser(view, testCase.test.identity) && nodesWithoutAuth(view).has(testCase.test.node ?? '');
 
 /** Returns the chats that fail because this node lacks a global route, although another node serves that route. */
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
@@ -55,17 +55,17 @@ const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCas
       sameChatOnEachNode(view, testCase).some(isPassedCase),
   );
 
-const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
+const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.test.part ?? []));
 
-const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'version';
+const isVersion = (testCase: JudgedCase): boolean => testCase.test.part === 'version';
 
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   const lacksRoutes = chatsOverMissingRoutes(view, node).length > 0;
-  const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
+  const providersDiffer = differences.some((testCase) => testCase.test.part === 'providers');
   // The cache test chats over a provider, so it is affected if the providers differ.
   const cacheCases = providersDiffer
     ? casesOfCheck(view, 'shared-cache').filter(
-        (testCase) => (testCase.cell.node === node && isFailedCase(testCase)) || dataString(testCase, 'because') === 'endpoint-differs',
+        (testCase) => (testCase.test.node === node && isFailedCase(testCase)) || dataString(testCase, 'because') === 'endpoint-differs',
       )
     : [];
   return [
@@ -95,7 +95,7 @@ function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift
     all.map((drift) => drift.node),
   );
   const items = comparedItemsOf(differences).join(', ');
-  const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ cell }) => cell.route ?? []));
+  const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ test }) => test.route ?? []));
   return makeClaim('inventory', {
     finding: differences.some(isVersion)
       ? { id: 'node-other-version' }
@@ -113,7 +113,7 @@ function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift
  * A node without any rotation differs from all others, so its gap explains the comparisons that fail on the complete nodes. It does not
  * explain those of a node that has a gap of its own.
  */
-function belongsToOtherGap({ cell: { node = '' } }: JudgedCase, gap: ConfigGap, gaps: readonly ConfigGap[]): boolean {
+function belongsToOtherGap({ test: { node = '' } }: JudgedCase, gap: ConfigGap, gaps: readonly ConfigGap[]): boolean {
   if (gap.lacking.includes(node)) return false;
   const gapsOfOtherSort = gaps.filter(({ emptyKind }) => emptyKind !== gap.emptyKind);
   return gapsOfOtherSort.some(({ lacking, having }) => lacking.includes(node) || (gap.emptyKind === undefined && having.includes(node)));
@@ -123,7 +123,7 @@ function belongsToOtherGap({ cell: { node = '' } }: JudgedCase, gap: ConfigGap, 
 function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
   const versionFailures = failures.filter(isVersion);
   const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || passesOnAnotherNode(view, testCase)));
-  const gaps = configGaps(view).filter(({ lacking }) => !versionFailures.some(({ cell }) => lacking.includes(cell.node ?? '')));
+  const gaps = configGaps(view).filter(({ lacking }) => !versionFailures.some(({ test }) => lacking.includes(test.node ?? '')));
   return gaps.map((gap) => {
     const gapDifferences = differencesOf(gap, differences).filter((testCase) => !belongsToOtherGap(testCase, gap, gaps));
     const routesOfOtherGaps = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
@@ -131,14 +131,14 @@ function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly
       ...gap.lacking.flatMap((node) => effectsOfDrift(view, node, gapDifferences)),
       ...balancerReadsExplainedBy(view, gap.lacking),
     ];
-    const effectsOfThisGap = effects.filter(({ cell }) => !routesOfOtherGaps.includes(cell.route ?? ''));
+    const effectsOfThisGap = effects.filter(({ test }) => !routesOfOtherGaps.includes(test.route ?? ''));
     return configGapClaim(view, gap, gapDifferences, effectsOfThisGap);
   });
 }
 
 /** Without a majority, any of the nodes may be the wrong one. */
 function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim {
-  const nodes = probedNodesOf(view).filter((node) => failures.some((testCase) => testCase.cell.node === node));
+  const nodes = probedNodesOf(view).filter((node) => failures.some((testCase) => testCase.test.node === node));
   const versionsDiffer = failures.some(isVersion);
   return makeClaim('inventory', {
     finding: { id: versionsDiffer ? 'node-other-version' : 'node-config-differs', variant: 'no-majority' },
@@ -169,11 +169,11 @@ function notAsDeclaredFinding(view: RunView, item: string, failures: readonly Ju
 /** Returns a claim for each item that is not as declared on several nodes, and is as declared on none. */
 function notAsDeclaredClaims(view: RunView): readonly Claim[] {
   const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
-  const checkAndItemKeys = unique(failures.map((testCase) => `${testCase.cell.check} ${testCase.cell.part}`));
+  const checkAndItemKeys = unique(failures.map((testCase) => `${testCase.test.check} ${testCase.test.part}`));
   return checkAndItemKeys.flatMap((checkAndItemKey) => {
-    const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === checkAndItemKey;
+    const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.test.check} ${testCase.test.part}` === checkAndItemKey;
     const failuresOfItem = failures.filter(comparesSameItem);
-    const part = failuresOfItem[0]?.cell.part ?? '';
+    const part = failuresOfItem[0]?.test.part ?? '';
     const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && isPassedCase(testCase));
     if (passesSomewhere || failuresOfItem.length < 2) return [];
     return [
@@ -203,7 +203,7 @@ export const inventory: Rule = {
     const drifts = probedNodesOf(view).flatMap((node): readonly Drift[] => {
       const differencesOfNode = failures.filter(
         (testCase) =>
-          testCase.cell.node === node &&
+          testCase.test.node === node &&
           !withoutMajority.includes(testCase) &&
           !outvotedButDeclared.includes(testCase) &&
           passesOnAnotherNode(view, testCase),
@@ -240,13 +240,13 @@ function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]
   if (!failures.some(runsUndeclaredVersion)) return [];
   const nodesOnDeclaredRelease = casesOfCheck(view, 'same-version')
     .filter(isPassedCase)
-    .map((testCase) => testCase.cell.node);
+    .map((testCase) => testCase.test.node);
   return failures.filter(
-    (testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && nodesOnDeclaredRelease.includes(testCase.cell.node),
+    (testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && nodesOnDeclaredRelease.includes(testCase.test.node),
   );
 }
 
 const passesOnAnotherNode = (view: RunView, testCase: JudgedCase): boolean =>
   comparisons(view).some(
-    (other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && isPassedCase(other),
+    (other) => other.test.part === testCase.test.part && other.test.check === testCase.test.check && isPassedCase(other),
   );

@@ -14,12 +14,12 @@ function modelOf({ ctx: { cluster, contract } }: RunView, routeId: string): stri
 }
 
 function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]): Claim {
-  const routes = unique(denied.flatMap(({ cell }) => cell.route ?? []));
+  const routes = unique(denied.flatMap(({ test }) => test.route ?? []));
   const models = unique(routes.map((route) => modelOf(view, route)));
   const [firstModel = ''] = models;
   const username = identityOf(view, identity)?.username ?? identity;
-  const skipped = view.cells.filter(
-    (testCase) => testCase.cell.identity === identity && routes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase),
+  const skipped = view.cases.filter(
+    (testCase) => testCase.test.identity === identity && routes.includes(testCase.test.route ?? '') && isBlockedByOtherFailure(testCase),
   );
   return makeClaim('missing-role', {
     finding: { id: 'route-needs-admin', values: { models: models.length === 1 ? firstModel : plural(models.length, 'route'), username } },
@@ -37,8 +37,8 @@ export const missingRole: Rule = {
   isExclusive: true,
   propose(view) {
     const denied = casesOfCheck(view, 'route-matrix').filter(
-      (testCase) => failedWith(testCase, 'role-missing') && !isAdminInMysql(view, testCase.cell.identity),
+      (testCase) => failedWith(testCase, 'role-missing') && !isAdminInMysql(view, testCase.test.identity),
     );
-    return [...groupedBy(denied, ({ cell }) => cell.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
+    return [...groupedBy(denied, ({ test }) => test.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
   },
 };

@@ -85,8 +85,8 @@ function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
     suspects: [blocked.length === 0 ? wholeClusterSuspect : { factor: 'setting', level: 'nodes' }],
     facts: [],
     explains: [
-      ...casesFailedBy(view, errors, view.cells),
-      ...view.cells.filter(isBlockedByOtherFailure),
+      ...casesFailedBy(view, errors, view.cases),
+      ...view.cases.filter(isBlockedByOtherFailure),
       ...casesWithoutPeerNodes(view),
       ...balancerReadsExplainedBy(view, nodes),
     ],

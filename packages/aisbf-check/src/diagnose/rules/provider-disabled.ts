@@ -16,7 +16,7 @@ import { nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {
-  return [...view.seen.all()].filter(({ question, outcome }) => {
+  return [...view.responses.all()].filter(({ question, outcome }) => {
     if (question.kind !== 'http' || question.chat?.kind !== 'direct' || question.to.kind !== 'node') return false;
     return outcome.kind === 'answered' && question.factors.provider === provider && nodes.includes(question.to.id);
   });
@@ -47,7 +47,7 @@ function isOrdinaryCooldown(view: RunView, { provider, cooling }: ProviderStatus
     ({ toMs }) => toMs,
   );
   if (refusal === undefined) return false;
-  const { by, secondsLeft = 0 } = whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen);
+  const { by, secondsLeft = 0 } = whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.responses);
   // If several nodes refuse a provider for which Redis holds no cooldown, only MySQL could rule out a switch.
   const { redis, mysql } = view.ctx.cluster;
   if (by === undefined) return cooling.length === 1 || redis === undefined || mysql !== undefined;

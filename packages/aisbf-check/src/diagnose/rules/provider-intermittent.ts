@@ -64,13 +64,13 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   // Failures on some nodes and completions on others are the matter of the rule `provider`.
   if (!alsoCompletesOnFailingNode) return [];
   if (hasLastingCause(view, failures, completed)) return [];
-  const cases = casesExplainedByProvider(view, provider).filter(({ verdict }) => !brokenModelKeys.has(verdict.evidence[0] ?? ''));
+  const cases = casesExplainedByProvider(view, provider).filter(({ result }) => !brokenModelKeys.has(result.evidence[0] ?? ''));
   const explains = cases.filter(
     (testCase) =>
       !isFailedCase(testCase) ||
       testCase.basis?.author === 'provider' ||
       failedWith(testCase, 'all-providers-failed') ||
-      failures.some(({ request }) => testCase.verdict.evidence.includes(request.key)),
+      failures.some(({ request }) => testCase.result.evidence.includes(request.key)),
   );
   const failedOnlyOnce =
     failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1 && !wentIntoCooldown(view, provider);
@@ -105,7 +105,7 @@ export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
   propose(view) {
     // A stream that its provider rate-limits leaves its test case without a result.
-    if (!view.cells.some((testCase) => isFailedCase(testCase) || dataString(testCase, 'chat') === 'rate-limited')) return [];
+    if (!view.cases.some((testCase) => isFailedCase(testCase) || dataString(testCase, 'chat') === 'rate-limited')) return [];
     const providers = unique(providerControlsOf(view).map(({ provider }) => provider));
     return providers.flatMap((provider) => claimFor(view, provider));
   },

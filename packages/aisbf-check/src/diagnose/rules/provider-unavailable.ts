@@ -55,14 +55,14 @@ function failoverBeforeRefusals(view: RunView, provider: string, refusals: reado
 
 /** Returns a neighbour whose chat read no provider state under a prefix of its own. */
 const neighbourThatMayShareState = (view: RunView): string | undefined =>
-  casesOfCheck(view, 'prefix-isolation').find((testCase) => dataFieldIs(testCase, 'state', 'unknown'))?.cell.part;
+  casesOfCheck(view, 'prefix-isolation').find((testCase) => dataFieldIs(testCase, 'state', 'unknown'))?.test.part;
 
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
-  const disabled = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
+  const disabled = whyDisabled(view.ctx, first.request, first.reading.meaning, view.responses);
   const { by, facts } = disabled;
   const remaining = remainingCauses(view, provider, disabled);
   const routes = routesNamingProvider(view, provider);

@@ -72,7 +72,7 @@ export function claimsForUnexplainedErrors(view: RunView, otherClaims: readonly 
     view,
     otherClaims.flatMap(({ explains }) => explains),
   );
-  const citedKeys = new Set([...explained, ...view.cells.filter(isFailedCase)].flatMap(({ verdict }) => verdict.evidence));
+  const citedKeys = new Set([...explained, ...view.cases.filter(isFailedCase)].flatMap(({ result }) => result.evidence));
   const isAccountedFor = ({ provider, node, chat }: ProviderFailure): boolean =>
     citedKeys.has(chat.request.key) ||
     suspects.some(({ factor, level }) => (factor === 'provider' && level === provider) || (factor === 'node' && level === node));

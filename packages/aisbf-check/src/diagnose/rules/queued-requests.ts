@@ -30,12 +30,12 @@ const MAX_QUEUED_CALLS = 4;
 const GATEWAY_TIMEOUT = 504;
 
 /** These streams took no longer than their controls, which arrived gradually. */
-const isProvenBuffer = (testCase: JudgedCase): boolean => testsSpecStreams(testCase.cell) || dataString(testCase, 'encoding') !== undefined;
+const isProvenBuffer = (testCase: JudgedCase): boolean => testsSpecStreams(testCase.test) || dataString(testCase, 'encoding') !== undefined;
 
 /** Pauses were already compared with those of other nodes, and a provider would delay all nodes alike. */
 const wasDelayed = (testCase: JudgedCase): boolean =>
   (isTimingFailure(testCase) && !failedWith(testCase, 'pauses') && !isProvenBuffer(testCase)) ||
-  testCase.verdict.flaky === true ||
+  testCase.result.flaky === true ||
   (failedWith(testCase, 'gateway-error') && dataNumber(testCase, 'status') === GATEWAY_TIMEOUT);
 
 const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered' && isTimeout(outcome.class);
@@ -94,7 +94,7 @@ function stoppedNodeIn(view: RunView, sent: readonly HttpObservation[]): string 
 }
 
 function queuedBehindBlockers(view: RunView, blockers: readonly ProviderCalls[]): WasQueued {
-  const sent = [...view.seen.all()].filter(wasSentOverHttp);
+  const sent = [...view.responses.all()].filter(wasSentOverHttp);
   const behindThisRun = queuedBehindThisRun(view, sent, blockers);
   const behindOtherClients = hasOtherClients(view, sent, behindThisRun) ? queuedBehindOtherClients(sent, blockers) : () => false;
   // A target that never responded quickly is slow by itself, and not because of a queue.
@@ -118,14 +118,14 @@ function describeBlocker({ provider, calls }: ProviderCalls): string {
 }
 
 function propose(view: RunView): readonly Claim[] {
-  const delayed = view.cells.filter(wasDelayed);
+  const delayed = view.cases.filter(wasDelayed);
   const blockers = delayed.length === 0 ? [] : blockingProviders(view);
   if (blockers.length === 0) return [];
   const providers = blockers.map(({ provider }) => provider);
   const wasQueued = queuedBehindBlockers(view, blockers);
   const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
   const queuedCases = delayed.filter((testCase) => {
-    const late = observationsOf(testCase, view.seen).filter(
+    const late = observationsOf(testCase, view.responses).filter(
       (observation) => observation.durationMs >= SLOW_CHAT_MS || hasTimedOut(observation),
     );
     if (reachesBlocker(testCase) || late.length === 0) return false;
@@ -142,7 +142,7 @@ function propose(view: RunView): readonly Claim[] {
       facts: [...blockers.map(describeBlocker), `${plural(queuedCases.length, 'other test')} only waited in the queue of such a node`],
       // This finding explains a blocker's failed test case only if it was delayed. Other failures need a cause of their own.
       explains: [
-        ...blockerCases.filter((testCase) => testCase.verdict.status !== 'fail'),
+        ...blockerCases.filter((testCase) => testCase.result.status !== 'fail'),
         ...delayed.filter(reachesBlocker),
         ...queuedCases,
       ],

@@ -43,7 +43,7 @@ function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string
     .flatMap((provider) => directCallsToProvider(view, provider))
     .filter(({ reading }) => reading.meaning.code === 'internal-error');
   const hasNotPassed = (route: string): boolean =>
-    casesOfCheck(view, 'route-matrix').some((chat) => chat.cell.route === route && !isPassedCase(chat));
+    casesOfCheck(view, 'route-matrix').some((chat) => chat.test.route === route && !isPassedCase(chat));
   const routes = routesReachingProviders(view, providers).filter(hasNotPassed);
   return [
     makeClaim(RULE, {
@@ -68,7 +68,7 @@ function claimsForUserRoutes(view: RunView): readonly Claim[] {
   const cases = casesOfCheck(view, 'route-matrix').filter(isBrokenKind);
   const errors = cases.filter((testCase) => failedWith(testCase, 'internal-error'));
   if (errors.length === 0 || cases.some(isPassedCase)) return [];
-  const routes = unique(errors.flatMap(({ cell }) => cell.route ?? []));
+  const routes = unique(errors.flatMap(({ test }) => test.route ?? []));
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
@@ -76,7 +76,7 @@ function claimsForUserRoutes(view: RunView): readonly Claim[] {
       facts: [`responses: ${quoteResponses(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
       explains: [
         ...errors,
-        ...view.cells.filter((testCase) => routes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase)),
+        ...view.cases.filter((testCase) => routes.includes(testCase.test.route ?? '') && isBlockedByOtherFailure(testCase)),
       ],
     }),
   ];
@@ -105,7 +105,7 @@ function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string
 
 function claimsForEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
-  const failures = view.cells.filter(isFailedCase).flatMap((testCase) => {
+  const failures = view.cases.filter(isFailedCase).flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
     if (exchange?.request.method !== 'POST' || exchange.http.status !== 500 || exchange.reading.isFromGateway) return [];
     const quirk = quirkThatBreaks(exchange.request.path);

@@ -46,7 +46,7 @@ export const releaseTooOld: Rule = {
     const [release] = oldReleasesByNode.flat();
     const isEveryNodeOld = oldReleasesByNode.every((oldReleases) => oldReleases.length > 0);
     if (release === undefined || !isEveryNodeOld) return [];
-    const explains = view.cells.filter(needsLaterRelease);
+    const explains = view.cases.filter(needsLaterRelease);
     const claim = makeClaim('release-too-old', {
       finding: { id: 'release-too-old', values: { release, oldest: OLDEST_RELEASE, newest: NEWEST_RELEASE } },
       suspects: [{ factor: 'setting', level: 'release' }],

@@ -38,22 +38,22 @@ function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
 
 function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const suspects = suspectsOf(cases);
-  const nodes = unique(cases.flatMap(({ cell }) => cell.node ?? []));
+  const nodes = unique(cases.flatMap(({ test }) => test.node ?? []));
   const [node = ''] = nodes;
   // One failure starts a cooldown on all nodes. Chats that then fail because of the cooldown are only an effect.
   const chatsInCooldown = directChats(view).filter((testCase) => {
     const skipped = dataStrings(testCase, 'skippedProviders');
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
-  const stoppedRoutes = unique([...cases, ...chatsInCooldown].flatMap(({ cell }) => cell.route ?? []));
+  const stoppedRoutes = unique([...cases, ...chatsInCooldown].flatMap(({ test }) => test.route ?? []));
   const skippedChats = casesOfCheck(view, 'route-matrix').filter(
-    (testCase) => stoppedRoutes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase),
+    (testCase) => stoppedRoutes.includes(testCase.test.route ?? '') && isBlockedByOtherFailure(testCase),
   );
   const evidence = {
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
       ...(chatsInCooldown.length > 0
-        ? [`in cooldown on ${joinAllNames(unique(chatsInCooldown.flatMap(({ cell }) => cell.node ?? [])))}`]
+        ? [`in cooldown on ${joinAllNames(unique(chatsInCooldown.flatMap(({ test }) => test.node ?? [])))}`]
         : []),
       ...(skippedChats.length > 0
         ? [`skipped ${plural(skippedChats.length, 'more chat')} on ${joinAllNames(stoppedRoutes)} to protect the providers`]
@@ -88,7 +88,7 @@ export const rotationMembers: Rule = {
   propose(view) {
     const cases = exhaustedRotations(view);
     if (cases.length === 0) return [];
-    const passedCases = view.cells.filter(({ verdict }) => verdict.status === 'pass');
+    const passedCases = view.cases.filter(({ result }) => result.status === 'pass');
     const workingProviders = new Set(passedCases.map((testCase) => dataString(testCase, 'servedProvider')));
     const isAnySuspectWorking = suspectsOf(cases).some((provider) => workingProviders.has(provider));
     return isAnySuspectWorking ? [] : [ambiguousUnlessCalled(view, claimFor(view, cases), errorResponsesOf(view, cases))];

@@ -18,7 +18,7 @@ function findingFor(shard: Shard, failureCount: number): NamedFinding {
 
 /** The finding names no suspects, because finding the cause takes a comparison with the other shards. */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
-  const failures = view.cells.filter(isFailedCase);
+  const failures = view.cases.filter(isFailedCase);
   const missingNodes = findingsOfMissingNodes(view.ctx.cluster);
   if (failures.length === 0) return { findings: missingNodes, explained: new Set(), causes: [] };
   const noSuspects: Finding['culprits'] = [];
@@ -27,18 +27,18 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
     culprits: noSuspects,
     evidence: {
       // Without suspects there is no control group (`outside`), so all test cases count as `inside`.
-      inside: { failed: failures.length, of: view.cells.length },
+      inside: { failed: failures.length, of: view.cases.length },
       outside: { failed: 0, of: 0 },
       facts: [
-        [...groupedBy(failures, ({ verdict }) => failureText(verdict.code))].map(([text, { length }]) => `${length} x ${text}`).join(', '),
+        [...groupedBy(failures, ({ result }) => failureText(result.code))].map(([text, { length }]) => `${length} x ${text}`).join(', '),
       ],
     },
     next: toolCommand({ file: view.ctx.cluster.file }, 'merge RECORD...'),
-    checks: unique(failures.map(({ cell }) => cell.check)),
+    checks: unique(failures.map(({ test }) => test.check)),
     attribution: 'unattributed',
     rivals: [],
     waived: null,
   };
-  const explainedIds = view.cells.filter(didNotPass).map(({ id }) => id);
-  return { findings: [finding, ...missingNodes], explained: new Set(explainedIds), causes: [{ finding, cells: explainedIds }] };
+  const explainedIds = view.cases.filter(didNotPass).map(({ id }) => id);
+  return { findings: [finding, ...missingNodes], explained: new Set(explainedIds), causes: [{ finding, cases: explainedIds }] };
 }

@@ -38,13 +38,13 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
     suspects: [{ factor: 'provider', level: provider }],
     facts: listFact('declared routes that depend on it', routes),
     next: first && repeatRequestCommand(view, first.request),
-    explains: casesExplainedByProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
+    explains: casesExplainedByProvider(view, provider).filter(({ result }) => result.status !== 'fail'),
   });
 }
 
 /** The direct chat whose failure skips a route is not a test case, so the other rules may have missed it. */
 export function claimsForSkippedRoutes(view: RunView, getExplainedIds: () => ReadonlySet<CaseId>): readonly Claim[] {
-  const skipped = view.cells.filter((testCase) => isSkippedForProvider(testCase) && mustHaveResult(view, testCase));
+  const skipped = view.cases.filter((testCase) => isSkippedForProvider(testCase) && mustHaveResult(view, testCase));
   if (skipped.length === 0) return [];
   const explainedIds = getExplainedIds();
   const providers = new Set(skipped.filter(({ id }) => !explainedIds.has(id)).flatMap(providersOf));

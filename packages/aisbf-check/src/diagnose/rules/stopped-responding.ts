@@ -23,7 +23,7 @@ const nodesIn = (sent: readonly Observation[]): ReadonlySet<string> =>
   new Set(sent.flatMap(({ question }) => (question.kind === 'http' && question.to.kind === 'node' ? [question.to.id] : [])));
 
 function silenceOf(view: RunView): Silence | undefined {
-  const sent = [...view.seen.all()].filter(
+  const sent = [...view.responses.all()].filter(
     ({ question, outcome }) => question.kind === 'http' && ['node', 'balancer'].includes(question.to.kind) && outcome.kind !== 'withheld',
   );
   const responses = sent.filter(({ outcome }) => outcome.kind === 'answered');
@@ -43,7 +43,7 @@ function silenceOf(view: RunView): Silence | undefined {
 /** Any such response shows that this machine's network works. */
 const storesRespondingAfter = (view: RunView, sinceMs: number): readonly string[] =>
   unique(
-    [...view.seen.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
+    [...view.responses.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
       if (atMs <= sinceMs || outcome.kind !== 'answered') return [];
       if (kind === 'sql') return ['MySQL'];
       return kind === 'redis' ? ['Redis'] : [];
@@ -55,7 +55,7 @@ export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
     // An AISBF node responds to no request while it waits for MySQL or Redis, so an unreachable store explains the silence.
-    if (probedNodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+    if (probedNodesOf(view).length < 2 || view.cases.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
     const { unanswered, sinceMs, responseCount } = silence;
@@ -63,7 +63,7 @@ export const stoppedResponding: Rule = {
     const isEffect = (testCase: JudgedCase): boolean =>
       failedWith(testCase, 'no-answer', 'balancer-failed', 'node-not-reached') ||
       isBlockedByOtherFailure(testCase) ||
-      (isFailedCase(testCase) && testCase.verdict.evidence.some((key) => unansweredKeys.has(key)));
+      (isFailedCase(testCase) && testCase.result.evidence.some((key) => unansweredKeys.has(key)));
     const stores = storesRespondingAfter(view, sinceMs);
     return [
       makeClaim('stopped-responding', {
@@ -73,7 +73,7 @@ export const stoppedResponding: Rule = {
           `${plural(responseCount, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run; the next ${plural(unanswered.length, 'request')} got none`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that`]),
         ],
-        explains: [...view.cells.filter(isEffect), ...casesWithoutPeerNodes(view)],
+        explains: [...view.cases.filter(isEffect), ...casesWithoutPeerNodes(view)],
         comparedWith: 'same-checks',
       }),
     ];

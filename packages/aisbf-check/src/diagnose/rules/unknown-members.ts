@@ -70,8 +70,8 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
   const emptyRotations = group.filter(({ isEmpty }) => isEmpty);
   const affectedRoutes = [...directRoutes, ...group.flatMap(({ routes }) => routes)];
   const deadRoutes = [...directRoutes, ...emptyRotations.flatMap(({ routes }) => routes)];
-  const explains = view.cells.filter((testCase) => {
-    const { route = '' } = testCase.cell;
+  const explains = view.cases.filter((testCase) => {
+    const { route = '' } = testCase.test;
     if (isBlockedByOtherFailure(testCase)) return affectedRoutes.includes(route);
     return deadRoutes.includes(route) && isFailedCase(testCase) && !hasCode(testCase, 'no-answer');
   });

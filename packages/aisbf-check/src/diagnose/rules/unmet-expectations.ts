@@ -15,13 +15,13 @@ const isUnmet = (testCase: JudgedCase): boolean => isFailedCase(testCase) && dat
 
 /** True if the identity's chats miss the expectation on every node that gave a well-formed response. */
 function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
-  const direct = casesOfIdentity.filter(({ cell }) => cell.entry === 'direct');
+  const direct = casesOfIdentity.filter(({ test }) => test.entry === 'direct');
   return direct.some(isUnmet) && !direct.some(isPassedCase);
 }
 
 function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
   return [...groupedBy(cases, (testCase) => dataString(testCase, 'unmet'))].flatMap(([key, unmet]) => {
-    const expected = String(unmet[0]?.verdict.data['expected']);
+    const expected = String(unmet[0]?.result.data['expected']);
     const received = unique(unmet.flatMap((testCase) => dataString(testCase, 'received') ?? []));
     const more = received.length > MAX_EXAMPLES ? ` and ${received.length - MAX_EXAMPLES} more` : '';
     const expectation = key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`;
@@ -30,18 +30,18 @@ function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
 }
 
 function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): readonly Claim[] {
-  const byIdentity = groupedBy(cases, ({ cell }) => cell.identity);
+  const byIdentity = groupedBy(cases, ({ test }) => test.identity);
   const affected = [...byIdentity.values()].filter(failsOnEveryNode).flat();
   const unmet = affected.filter(isUnmet);
   const [first] = unmet;
   if (first === undefined) return [];
-  const identities = unique(unmet.flatMap(({ cell }) => cell.identity ?? []));
+  const identities = unique(unmet.flatMap(({ test }) => test.identity ?? []));
   // The latency and cost checks of a route are skipped if its chat fails.
-  const skippedLimits = view.cells.filter(
+  const skippedLimits = view.cases.filter(
     (testCase) =>
-      testCase.cell.route === route &&
+      testCase.test.route === route &&
       !isOfCheck(testCase, 'route-matrix') &&
-      identities.includes(testCase.cell.identity ?? '') &&
+      identities.includes(testCase.test.identity ?? '') &&
       isBlockedByOtherFailure(testCase),
   );
   const request = decisiveExchange(view, first)?.request;
@@ -73,6 +73,6 @@ export const unmetExpectations: Rule = {
   propose(view) {
     const cases = casesOfCheck(view, 'route-matrix');
     if (!cases.some(isUnmet)) return [];
-    return [...groupedBy(cases, ({ cell }) => cell.route)].flatMap(([route, casesOfRoute]) => claimsFor(view, route, casesOfRoute));
+    return [...groupedBy(cases, ({ test }) => test.route)].flatMap(([route, casesOfRoute]) => claimsFor(view, route, casesOfRoute));
   },
 };

@@ -39,7 +39,7 @@ const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testC
 /** A gateway error counts even if it names another node. */
 const balancerFailuresCausedBy = (view: RunView, node: string): readonly JudgedCase[] => [
   ...balancerChatsExplainedBy(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
-  ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === node && isFailedCase(testCase)),
+  ...view.cases.filter((testCase) => testCase.test.entry === 'balancer' && servingNodeOf(testCase) === node && isFailedCase(testCase)),
 ];
 
 function isServedThroughBalancer(view: RunView, node: string): boolean {
@@ -53,7 +53,7 @@ const isUnknownName = (view: RunView, node: string): boolean => errorClassesOn(v
 const PLAIN_TEXT_ERROR = 'WRONG_VERSION_NUMBER';
 
 function errorMessageOn(view: RunView, node: string): string {
-  const observations = directCasesOn(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
+  const observations = directCasesOn(view, node).flatMap(({ result }) => view.responses.get(result.evidence[0] ?? '') ?? []);
   const firstUnanswered = httpExchanges(observations).find(({ lost }) => lost !== undefined);
   return firstUnanswered?.reading.words ?? '';
 }
@@ -147,7 +147,7 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
     suspects: [wholeClusterSuspect],
     facts: [...tlsFacts(view, firstNode), ...(isBalancerUnaffected(view) ? ['requests through the balancer succeed'] : [])],
     next: healthCommand(view, firstNode),
-    explains: view.cells.filter(
+    explains: view.cases.filter(
       (testCase) =>
         failedWith(testCase, 'no-answer', 'store-unreachable', 'gateway-error', 'balancer-failed', 'node-not-reached') ||
         isBlockedByOtherFailure(testCase) ||

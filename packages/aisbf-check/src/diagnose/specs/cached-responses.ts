@@ -48,15 +48,15 @@ function bypassesCaches({ question: request }: Observation): boolean {
   return isOfBuiltInCheck || MARKER_IN_JSON.test(JSON.stringify(request.body));
 }
 
-const uncachedChats = memoizePerObject((view: RunView) => [...view.seen.all()].filter(bypassesCaches));
+const uncachedChats = memoizePerObject((view: RunView) => [...view.responses.all()].filter(bypassesCaches));
 
 /** Returns the age of a plain (not streamed) completion, if it is older than the run. */
 function ageIfFromBeforeRun(view: RunView, chat: ExchangeWithResponse): number | undefined {
-  const observation = view.seen.get(chat.request.key);
+  const observation = view.responses.get(chat.request.key);
   if (observation === undefined || chat.request.chat?.stream) return undefined;
   if (bypassesCaches(observation)) return undefined;
   // If another environment writes into this cluster's cache, that explains an old completion, and it has a finding of its own.
-  if (view.cells.some(failsWith('writes-into-ours', 'shares-response-cache'))) return undefined;
+  if (view.cases.some(failsWith('writes-into-ours', 'shares-response-cache'))) return undefined;
   // The uncached chats show how far the provider's clock is behind, which would otherwise look like age.
   const ageMs = storedAnswerAgeMs(observation, uncachedChats(view));
   const timeSinceRunBeganMs = chat.fromMs;
@@ -64,7 +64,7 @@ function ageIfFromBeforeRun(view: RunView, chat: ExchangeWithResponse): number |
 }
 
 const completionsById = memoizePerObject((view: RunView) => {
-  const responses = httpExchanges(view.seen.all()).filter(hasResponse);
+  const responses = httpExchanges(view.responses.all()).filter(hasResponse);
   const completions = responses.filter(({ request, reading }) => request.chat !== undefined && reading.meaning.code === 'completed');
   const inOrderOfArrival = completions.toSorted((a, b) => a.toMs - b.toMs);
   return groupedBy(inOrderOfArrival, ({ reading }) => reading.meaning.completionId);
@@ -73,7 +73,7 @@ const completionsById = memoizePerObject((view: RunView) => {
 /** Returns the keys of the requests that made a spec fail. In the `evidence` of a result, that request comes first. */
 const failedRequestKeys = memoizePerObject((view: RunView) => {
   const failures = specCases(view).filter(isFailedCase);
-  return new Set(failures.map(({ verdict }) => verdict.evidence[0]));
+  return new Set(failures.map(({ result }) => result.evidence[0]));
 });
 
 const replyOf = ({ http, reading }: ExchangeWithResponse): unknown => [reading.meaning.text, completionDetails(http).toolCalls];

@@ -76,7 +76,7 @@ function showsErrorOfFault(test: JudgedCase, { claim, failures }: KnownFault): b
   if (failedOnlyByTiming(test)) return failures.some(failedOnlyByTiming);
   // A failing provider shows as its error, or as a cooldown.
   const blamesProvider = suspectNames(claim, 'provider').length > 0;
-  if (blamesProvider) return isProviderCode(test.verdict.code) || hasCode(test, 'in-cooldown');
+  if (blamesProvider) return isProviderCode(test.result.code) || hasCode(test, 'in-cooldown');
   // Where a node gives no response, the balancer sends an error of its own, such as 502. `basis` is the failed response.
   const gotErrorOfBalancer = test.basis?.author === 'balancer';
   if (gotErrorOfBalancer && failures.some((failure) => hasCode(failure, 'no-answer'))) return true;
@@ -90,5 +90,5 @@ function hasSameError(test: JudgedCase, knownFailure: JudgedCase): boolean {
   if (!isChat(knownFailure)) return true;
   // Chats get the same status for many reasons, so they must also share a provider or the result code.
   const sharesProvider = intersection(providersOf(test), providersOf(knownFailure)).length > 0;
-  return sharesProvider || test.verdict.code === knownFailure.verdict.code;
+  return sharesProvider || test.result.code === knownFailure.result.code;
 }

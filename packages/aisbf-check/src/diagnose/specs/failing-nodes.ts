@@ -36,7 +36,7 @@ const isAtFaultBetweenNodes = (node: string, failures: readonly JudgedCase[], pa
 
 /** True if a whole test or the failed step passes on some node, and never on a suspect. */
 function passesOnlyOnOtherNodes(suspects: readonly string[], failures: readonly JudgedCase[], passes: readonly JudgedCase[]): boolean {
-  const passingNodes = [...passes.flatMap(({ cell }) => cell.node ?? []), ...nodesWhereStepPassed(failures)];
+  const passingNodes = [...passes.flatMap(({ test }) => test.node ?? []), ...nodesWhereStepPassed(failures)];
   return passingNodes.length > 0 && intersection(passingNodes, suspects).length === 0;
 }
 

@@ -60,7 +60,7 @@ function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] 
   return passing.length > 0 && intersection(failing, passing).length === 0 ? failing : [];
 }
 
-export const isStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
+export const isStraightToNode = ({ test }: JudgedCase): boolean => test.entry === 'direct';
 
 /**
  * Compares the failed and the passed tests of one identity, and blames what separates them: providers, nodes, or else the balancer.
@@ -111,7 +111,7 @@ function scopeOfConnectionErrors(failures: readonly JudgedCase[]): FailureScope 
 
 /** Stands for the identity of a test that sends no token. */
 const NO_IDENTITY = '';
-const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? NO_IDENTITY;
+const identityOf = ({ test }: JudgedCase): string => test.identity ?? NO_IDENTITY;
 
 /** Blames an identity if the spec passes, but only for other identities. */
 function scopeOfIdentity(identity: string, failures: readonly JudgedCase[], allPasses: readonly JudgedCase[]): FailureScope | undefined {

@@ -11,8 +11,8 @@ function curlCommandFor(view: RunView, test: JudgedCase): string | undefined {
   if (view.vantages !== undefined) return undefined;
   if (isOfEndedLab(view)) return undefined;
   // The first evidence of a result is the request that failed.
-  const [requestKey] = test.verdict.evidence;
-  const request = requestKey === undefined ? undefined : view.seen.get(requestKey)?.question;
+  const [requestKey] = test.result.evidence;
+  const request = requestKey === undefined ? undefined : view.responses.get(requestKey)?.question;
   if (request?.kind !== 'http') return undefined;
   // A single curl command lacks the effects of other steps.
   const isOnlyStep = specOfCase(view, test)?.steps.length === 1;
@@ -26,9 +26,9 @@ function curlCommandFor(view: RunView, test: JudgedCase): string | undefined {
  */
 export function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
   // A request straight to a node is the better example, because the balancer may choose another node next time.
-  const example = failures.find(({ cell }) => cell.entry === 'direct') ?? failures[0];
+  const example = failures.find(({ test }) => test.entry === 'direct') ?? failures[0];
   const curl = example && curlCommandFor(view, example);
   if (curl !== undefined && curl.length <= MAX_COMMAND_LENGTH) return curl;
-  const specName = example?.cell.part ?? '';
+  const specName = example?.test.part ?? '';
   return safeRerunCommand(view, { spec: specName }) ?? '';
 }

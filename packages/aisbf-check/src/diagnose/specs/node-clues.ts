@@ -22,7 +22,7 @@ export function misspeltModelClue({ view, test }: FailedChat): Clue | undefined 
 
 export function unservedPathClue({ view, test, chat }: FailedChat): Clue | undefined {
   if (chat.request.chat?.isOtherInference || !isUnservedPath(chat)) return undefined;
-  const chatPath = view.ctx.contract.chatPath(identityOf(view, test.cell.identity)?.username);
+  const chatPath = view.ctx.contract.chatPath(identityOf(view, test.test.identity)?.username);
   return { variant: 'path', clearsProviders: true, facts: ['no supported release has the path of this chat'], values: { chatPath } };
 }
 

@@ -23,7 +23,7 @@ function evaluatedRepeatsOf({ repeats = [] }: JudgedCase): readonly TestResult[]
 /** Returns the tests, and each repeat as a test of its own. */
 export function attemptsOf(tests: readonly JudgedCase[]): readonly JudgedCase[] {
   return tests.flatMap((test) => {
-    const repeats = evaluatedRepeatsOf(test).map((result) => ({ ...test, verdict: result }));
+    const repeats = evaluatedRepeatsOf(test).map((result) => ({ ...test, result }));
     return [test, ...repeats];
   });
 }
@@ -39,7 +39,7 @@ export function rateOfRepeats(tests: readonly JudgedCase[]): Rate {
  * each model of its route separately (`on-members`).
  */
 export function countRounds({ record }: RunView, test: JudgedCase, kind: 'unchanged' | 'on-members'): number {
-  const roundsOfTest = (record.repeated ?? []).filter(({ cells }) => cells.includes(test.id));
+  const roundsOfTest = (record.repeated ?? []).filter(({ cells: cases }) => cases.includes(test.id));
   const unchangedCount = roundsOfTest.filter(({ unchanged }) => unchanged).length;
   return kind === 'unchanged' ? unchangedCount : roundsOfTest.length - unchangedCount;
 }

@@ -26,8 +26,8 @@ function preferDirect(tests: readonly JudgedCase[]): readonly JudgedCase[] {
 
 /** Returns the passed tests that are most like a failed test. Another identity counts as a greater difference than another node. */
 function controlsFor(failure: JudgedCase, testsOfSpec: readonly JudgedCase[]): readonly JudgedCase[] {
-  const hasOtherIdentity = ({ cell }: JudgedCase): number => Number(cell.identity !== failure.cell.identity);
-  const hasOtherNode = ({ cell }: JudgedCase): number => Number(cell.node !== failure.cell.node);
+  const hasOtherIdentity = ({ test }: JudgedCase): number => Number(test.identity !== failure.test.identity);
+  const hasOtherNode = ({ test }: JudgedCase): number => Number(test.node !== failure.test.node);
   const passes = preferDirect(testsOfSpec.filter(isPassedCase));
   return sortBy(passes, [hasOtherIdentity, hasOtherNode]).slice(0, TESTS_PER_SIDE);
 }
@@ -68,7 +68,7 @@ export function roundWithControls(view: RunView, failures: readonly JudgedCase[]
   const totalWaitMs = (roundsSoFar + 1) * dataNumber(failure, 'latencyMs');
   if (roundsSoFar >= MAX_ROUNDS || totalWaitMs > MAX_WAIT_MS) return undefined;
   const tests = [...chosenFailures, ...controls];
-  const requestCount = sumBy(tests, ({ cell }) => maxOwnRequests(view.ctx, spec, cell));
+  const requestCount = sumBy(tests, ({ test }) => maxOwnRequests(view.ctx, spec, test));
   if (requestCount > maxRequests) return undefined;
   // Further failed calls could start a cooldown.
   if (tests.some((test) => mayStartCooldown(view, test))) return undefined;

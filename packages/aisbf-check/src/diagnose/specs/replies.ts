@@ -57,7 +57,7 @@ function possibleWritersOf(view: RunView, chat: ExchangeWithResponse): readonly 
 }
 
 function readReply(view: RunView, key: string): Reply | undefined {
-  const observation = view.seen.get(key);
+  const observation = view.responses.get(key);
   const [chat] = httpExchanges(observation === undefined ? [] : [observation]).filter(hasResponse);
   if (chat?.request.chat === undefined || !isCompleted(chat)) return undefined;
   const { messages = [] } = requestSchema.safeParse(chat.request.body).data ?? {};
@@ -84,7 +84,7 @@ export function replyTo(view: RunView, requestKey = ''): Reply | undefined {
   return known.get(requestKey);
 }
 
-export const decisiveReply = (view: RunView, { verdict }: JudgedCase): Reply | undefined => replyTo(view, verdict.evidence[0]);
+export const decisiveReply = (view: RunView, { result }: JudgedCase): Reply | undefined => replyTo(view, result.evidence[0]);
 
 /** A reply that several members may have written equals no other. */
 export const areOfSameModel = (a: Reply, b: Reply): boolean => a.members.length === 1 && isEqual(a.members, b.members);
@@ -121,7 +121,7 @@ export function rightRepliesFor(view: RunView, failure: JudgedCase): readonly Re
   const wrong = decisiveReply(view, failure);
   if (wrong === undefined) return [];
   const passes = attemptsOf(comparableTests(view, failure)).filter(isPassedCase);
-  const ofPasses = passes.flatMap(({ verdict }) => verdict.evidence).flatMap((key) => replyTo(view, key) ?? []);
+  const ofPasses = passes.flatMap(({ result }) => result.evidence).flatMap((key) => replyTo(view, key) ?? []);
   // Variables can change the prompt of each test. A spec of one step has no other chat to mix it up with.
   const hasOneStep = specOfCase(view, failure)?.steps.length === 1;
   const missed = failedAssertionOf(view, failure);

@@ -38,8 +38,8 @@ const RESPONSE_READERS: readonly ClueReader[] = [
 
 /** True if the test gave up at its time limit while the stream was still delivering. The first `evidence` is the failed request. */
 function timedOutWhileStreaming(view: RunView, failure: JudgedCase): boolean {
-  const [requestKey = ''] = failure.verdict.evidence;
-  return wasStillStreaming(view.seen.get(requestKey)?.outcome);
+  const [requestKey = ''] = failure.result.evidence;
+  return wasStillStreaming(view.responses.get(requestKey)?.outcome);
 }
 
 /** Returns the chat of each failure. A failure that got no response, or whose request was no chat, is left out. */

@@ -34,8 +34,8 @@ export function resultAsCall(
   test: JudgedCase,
   completesSomewhere: boolean,
 ): TestResult | undefined {
-  const result = test.verdict;
-  const identity = identityOf(view, test.cell.identity);
+  const result = test.result;
+  const identity = identityOf(view, test.test.identity);
   // A test that sends no token, or uses a dashboard login, is not how an application calls a route.
   if (identity === undefined) return undefined;
   if (gotCompletion(view, test)) return { ...result, status: 'pass', code: 'ok' };

@@ -19,7 +19,7 @@ function callsOneRoute(view: RunView, test: JudgedCase): boolean {
 /** True if the same identity passes on some node, and the route is known to have other members on every such node. */
 function differsFromPassingNodes(failure: JudgedCase, passes: readonly JudgedCase[]): boolean {
   const failingMembers = membersKeyOf(failure);
-  const comparablePasses = passes.filter(({ cell }) => cell.identity === failure.cell.identity);
+  const comparablePasses = passes.filter(({ test }) => test.identity === failure.test.identity);
   if (failingMembers === undefined || comparablePasses.length === 0) return false;
   return comparablePasses.map(membersKeyOf).every((members) => members !== undefined && members !== failingMembers);
 }

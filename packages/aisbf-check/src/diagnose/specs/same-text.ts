@@ -86,7 +86,7 @@ function sameTextIn(view: RunView, group: readonly WrongReply[]): SameText | und
   if (provider === undefined || !writers.every((providers) => providers.includes(provider))) return undefined;
   // Two specs may send one prompt, and one spec may fill a variable into its prompt.
   const prompts = unique(group.map(({ reply, test }) => (test === undefined ? ONE_WORD_PROMPT : reply.prompt)));
-  const promptCount = Math.min(prompts.length, unique(group.map(({ test }) => test?.cell.part)).length);
+  const promptCount = Math.min(prompts.length, unique(group.map(({ test }) => test?.test.part)).length);
   const nodes = unique(replies.flatMap(({ chat, node }) => (chat.request.to.kind === 'node' ? (node ?? []) : []))).toSorted();
   if (promptCount < 2 || nodes.length < 2) return undefined;
   const mayBeChance = group.every(({ reply, test }) => test !== undefined && mayBeChoice(reply));
@@ -107,7 +107,7 @@ const sameTextsByRequest = memoizePerObject((view: RunView): ReadonlyMap<string,
  * @example Beta replies "!!!!" to half of the chats of two specs. Each failure with that text gives beta.
  */
 export const sameTextOf = (view: RunView, failure: JudgedCase): SameText | undefined =>
-  hasWrongContent(view, failure) ? sameTextsByRequest(view).get(failure.verdict.evidence[0] ?? '') : undefined;
+  hasWrongContent(view, failure) ? sameTextsByRequest(view).get(failure.result.evidence[0] ?? '') : undefined;
 
 export function sameTextClue({ view, test }: FailedChat): Clue | undefined {
   const sameText = sameTextOf(view, test);

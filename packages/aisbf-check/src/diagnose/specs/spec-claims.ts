@@ -32,7 +32,7 @@ const RULE = 'specs';
 
 export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
-const specNameOf = ({ cell }: JudgedCase): string | undefined => cell.part;
+const specNameOf = ({ test }: JudgedCase): string | undefined => test.part;
 
 const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap((test) => specNameOf(test) ?? []));
 

@@ -21,24 +21,24 @@ const warningSchema = z.object({ line: z.number(), column: z.number(), message: 
 const storedWarnings = z.array(warningSchema).catch([]);
 
 /** Returns the warnings that a test stored in its result. */
-export const warningsIn = ({ data }: JudgedCase['verdict']): readonly SpecWarning[] =>
+export const warningsIn = ({ data }: JudgedCase['result']): readonly SpecWarning[] =>
   'warnings' in data ? storedWarnings.parse(data['warnings']) : [];
 
 /** Returns the warnings from loading a spec and from running it, by line. A warning that its tests give on 3 nodes is listed once. */
 export function warningsOfSpec(spec: Pick<Spec, 'name' | 'warnings'>, tests: readonly JudgedCase[]): readonly SpecWarning[] {
   const fromLoading = spec.warnings ?? [];
-  const fromTests = tests.flatMap(({ verdict }) => warningsIn(verdict));
+  const fromTests = tests.flatMap(({ result }) => warningsIn(result));
   const onePerPosition = uniqBy(fromTests, ({ line, column }) => `${line}:${column}`);
   return [...fromLoading, ...onePerPosition].toSorted((a, b) => a.line - b.line);
 }
 
 function gotUnknownCallerError(view: RunView, test: JudgedCase): boolean {
-  const observations = test.verdict.evidence.flatMap((key) => view.seen.get(key) ?? []);
+  const observations = test.result.evidence.flatMap((key) => view.responses.get(key) ?? []);
   return observations.some(({ question, outcome }) => isUnidentified(interpretResponse(question, outcome).refusal));
 }
 
 /** True if `other` has the same token as `test`, or ran on a node that may have served `test`. */
-function sharesTokenOrNode({ cell: test }: JudgedCase, { cell: other }: JudgedCase): boolean {
+function sharesTokenOrNode({ test }: JudgedCase, { test: other }: JudgedCase): boolean {
   if (other.identity === test.identity) return true;
   // A test without a node went through the balancer, so any node may have served it.
   return test.node === undefined || other.node === test.node;
@@ -51,9 +51,9 @@ function sharesTokenOrNode({ cell: test }: JudgedCase, { cell: other }: JudgedCa
  * alice, or another test on aisbf-3, fails with that error, the warning is redundant.
  */
 function hasRedundantTokenWarning(view: RunView, test: JudgedCase): boolean {
-  const warnsOfToken = warningsIn(test.verdict).some(({ cause }) => cause === 'unknown-token');
+  const warnsOfToken = warningsIn(test.result).some(({ cause }) => cause === 'unknown-token');
   if (!warnsOfToken) return false;
-  const relatedFailures = view.cells.filter((other) => isFailedCase(other) && sharesTokenOrNode(test, other));
+  const relatedFailures = view.cases.filter((other) => isFailedCase(other) && sharesTokenOrNode(test, other));
   return relatedFailures.some((failure) => gotUnknownCallerError(view, failure));
 }
 

@@ -36,7 +36,7 @@ export function emptyDirectChats(ctx: CheckContext, node: string): readonly Http
   return caller === undefined ? [] : [emptyChatRequest(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];
 }
 
-const isServed = ({ http, verdict }: RootRequest): boolean => http !== undefined && verdict === undefined;
+const isServed = ({ http, result }: RootRequest): boolean => http !== undefined && result === undefined;
 
 /** Returns the HTTP status, or else the network error. A reset connection counts as a closed connection. */
 function statusOrNetworkError({ http, lost }: RootRequest): number | string | undefined {

@@ -32,10 +32,10 @@ export interface RootTraffic {
 const NONE: ReadonlySet<string> = new Set();
 
 function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedRequest[]): ReadonlySet<string> {
-  const unknownUpstreams = balanced.flatMap(({ http, verdict, isForeign }) => {
+  const unknownUpstreams = balanced.flatMap(({ http, result, isForeign }) => {
     const upstream = http?.servedBy;
     if (upstream === undefined || upstream.node !== undefined) return [];
-    return [{ name: upstream.raw, isBad: verdict !== undefined || isForeign }];
+    return [{ name: upstream.raw, isBad: result !== undefined || isForeign }];
   });
   const names = new Set(unknownUpstreams.map(({ name }) => name));
   const seenNodes = new Set(balanced.flatMap(({ http }) => http?.servedBy?.node ?? []));

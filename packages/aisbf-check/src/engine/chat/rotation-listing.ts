@@ -16,12 +16,12 @@ import { sharedAcrossCases } from '../shared.js';
 interface RotationListing {
   readonly rotations: RouteListings['rotations'];
   /** The rotations whose members are unknown, and the result of the listing that failed. They have no members in `rotations`. */
-  readonly unread?: { readonly ids: readonly string[]; readonly verdict: ProbeResult };
+  readonly unread?: { readonly ids: readonly string[]; readonly result: ProbeResult };
 }
 
-function* readEachRotation(ctx: CheckContext, to: Destination, verdict: ProbeResult): Judging<RotationListing> {
+function* readEachRotation(ctx: CheckContext, to: Destination, result: ProbeResult): Judging<RotationListing> {
   const root = yield* attempt(fetchEndpoint(ctx, to, 'root'));
-  if (root.kind === 'ended') return end(verdict);
+  if (root.kind === 'ended') return end(result);
   const bearer = yield* readerAt(ctx, to, 'rotations');
   const read = yield* together(
     rootSchema.parse(root.value.value).rotations.map(function* (id) {
@@ -30,7 +30,7 @@ function* readEachRotation(ctx: CheckContext, to: Destination, verdict: ProbeRes
     }),
   );
   const ids = read.filter(({ members }) => members === undefined).map(({ id }) => id);
-  return { rotations: new Map(read.map(({ id, members = [] }) => [id, members])), unread: { ids, verdict } };
+  return { rotations: new Map(read.map(({ id, members = [] }) => [id, members])), unread: { ids, result } };
 }
 
 /**
@@ -40,7 +40,7 @@ function* readEachRotation(ctx: CheckContext, to: Destination, verdict: ProbeRes
 export const fetchRotations = sharedAcrossCases(destinationName, function* (ctx, to: Destination): Judging<RotationListing> {
   const listing = yield* attempt(fetchEndpoint(ctx, to, 'rotations'));
   if (listing.kind === 'value') return { rotations: ctx.contract.rotationsOf(listing.value.value) };
-  const { verdict } = listing;
-  if (verdict.data['status'] !== 500 || predatesRevision(ctx, 12)) return end(verdict);
-  return yield* readEachRotation(ctx, to, verdict);
+  const { verdict: result } = listing;
+  if (result.data['status'] !== 500 || predatesRevision(ctx, 12)) return end(result);
+  return yield* readEachRotation(ctx, to, result);
 });

@@ -84,13 +84,13 @@ function* missingSettingResultOfNodes(
 ): Judging<TestResult<ChatKind> | undefined> {
   if (testCase.node !== undefined || result.status !== 'not-evaluated') return undefined;
   const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeRouteChat(ctx, { ...testCase, node: id, entry: 'direct' })));
-  return direct.every(({ verdict }) => isSkippedForMissingSetting(verdict)) ? direct[0]?.verdict : undefined;
+  return direct.every(({ result }) => isSkippedForMissingSetting(result)) ? direct[0]?.result : undefined;
 }
 
 const DEFAULT_EXPECTATION: Expectation = { status: 200 };
 
 export interface RouteChat {
-  readonly verdict: TestResult<ChatKind>;
+  readonly result: TestResult<ChatKind>;
   /** Undefined if nothing was sent. */
   readonly sent?: { readonly question: HttpRequest; readonly observation: Observation };
 }
@@ -99,7 +99,7 @@ export interface RouteChat {
 export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: HttpRequest): Judging<RouteChat> {
   const routeAndChat = routeAndChatOf(ctx, testCase);
   if (routeAndChat === undefined)
-    return { verdict: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
+    return { result: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
   const { chat, route } = routeAndChat;
   const factors = yield* chatFactors(ctx, testCase, routeAndChat);
   const { provider, candidates } = factors;
@@ -109,7 +109,7 @@ export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: Ht
     ...(yield* respondersOf(ctx, testCase, chat)),
   };
   const sending: Attempt<HttpRequest> = call ? { kind: 'value', value: call } : yield* attempt(send(ctx, testCase, routeAndChat));
-  if (sending.kind === 'ended') return { verdict: { ...withData<ChatKind>(sending.verdict, data), factors } };
+  if (sending.kind === 'ended') return { result: { ...withData<ChatKind>(sending.verdict, data), factors } };
   const request = sending.value;
   const sent = { question: request, observation: yield* observe(request) };
   const destination = destinationOf(testCase);
@@ -122,12 +122,12 @@ export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: Ht
   if (mayBeDefect && destination.kind === 'node') yield* attempt(nodeEndpoint(ctx, destination.id, 'providers'));
   const response = httpResponseOf(sent.observation);
   const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result, response);
-  if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
+  if (roleResult !== undefined) return { result: { ...withData<ChatKind>(roleResult, data), factors }, sent };
   const missingSettingResult = yield* missingSettingResultOfNodes(ctx, testCase, result);
-  if (missingSettingResult !== undefined) return { verdict: { ...missingSettingResult, factors }, sent };
+  if (missingSettingResult !== undefined) return { result: { ...missingSettingResult, factors }, sent };
   const destinationLabel = destination.kind === 'node' ? destination.id : 'the balancer';
   const reason = `${route.id} as ${chat.identity.id} through ${destinationLabel}: ${result.reason}`;
-  return { verdict: { ...result, reason, factors }, sent };
+  return { result: { ...result, reason, factors }, sent };
 }
 
 const cacheKeyOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);

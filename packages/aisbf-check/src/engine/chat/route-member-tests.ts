@@ -50,8 +50,8 @@ export function* withRouteMemberTests<R extends TestResult>(
   });
   const passedChatOn = function* (node: string): Judging<HttpRequest | undefined> {
     if (!test.nodes.includes(node)) return undefined;
-    const { verdict, sent } = yield* judgeRouteChat(ctx, { ...testCase, node, entry: 'direct' });
-    return verdict.status === 'pass' ? sent?.question : undefined;
+    const { result, sent } = yield* judgeRouteChat(ctx, { ...testCase, node, entry: 'direct' });
+    return result.status === 'pass' ? sent?.question : undefined;
   };
   const streamsToEach = route.expect.streaming === true && isStream && !predatesRevision(ctx, 12);
   return yield* withMemberTests(ctx, { ...test, passedChatOn, streamsToEach }, own);

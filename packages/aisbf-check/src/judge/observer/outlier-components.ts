@@ -19,14 +19,14 @@ const MIN_FAILURES_IF_ALWAYS_LATE = 3;
 const NODE_PREFIX = 'node ';
 
 function componentsOf(testCase: JudgedCase, responses: Responses): readonly string[] {
-  const { cell, factors, verdict } = testCase;
-  const provider = factors.provider ?? verdict.factors?.provider;
+  const { test, factors, result } = testCase;
+  const provider = factors.provider ?? result.factors?.provider;
   const firstRequest = observationsOf(testCase, responses)[0]?.question;
   const requestKind = firstRequest?.kind;
   return [
     ...(factors.node === undefined ? [] : [`${NODE_PREFIX}${factors.node}`]),
     ...(provider === undefined ? [] : [`provider ${provider}`]),
-    ...(cell.entry === 'balancer' ? ['balancer'] : []),
+    ...(test.entry === 'balancer' ? ['balancer'] : []),
     ...(requestKind === 'sql' || requestKind === 'redis' ? [requestKind] : []),
   ];
 }

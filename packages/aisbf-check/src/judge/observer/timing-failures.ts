@@ -7,8 +7,8 @@ import type { JudgedCase } from '../run-view.js';
 /** Checks report these codes when responses arrive too late or too close together, as measured on this machine. */
 const TIMING_CODES: readonly ResultCode[] = ['too-slow', 'buffered', 'slow', 'pauses', 'delayed'];
 
-export const observationsOf = ({ verdict }: JudgedCase, observationsByKey: Responses): readonly Observation[] =>
-  verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
+export const observationsOf = ({ result }: JudgedCase, observationsByKey: Responses): readonly Observation[] =>
+  result.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
 /** True if the test case failed, but has no result because this machine was too busy. */
 export const wasWithdrawn = (testCase: JudgedCase): boolean =>
@@ -21,7 +21,7 @@ export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(
  * a timeout of MySQL or Redis. It does not apply to an error status, a refused connection or wrong content.
  */
 export function isTimingFailure(testCase: JudgedCase): boolean {
-  const { status, data } = testCase.verdict;
+  const { status, data } = testCase.result;
   if (hasCode(testCase, 'store-unreachable')) return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;
   if (failedOnlyByTiming(testCase)) return true;

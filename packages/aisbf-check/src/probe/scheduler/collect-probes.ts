@@ -8,7 +8,7 @@ import { describeThrown } from '../transports/error-codes.js';
 
 export interface PlannedCase {
   readonly check: Check;
-  readonly cell: TestCase;
+  readonly test: TestCase;
 }
 
 /**
@@ -19,7 +19,7 @@ export type CollectProbes = (onlyNew?: boolean) => readonly ProbeRequest[];
 
 /** A test case that throws is reported as a problem of the run, and the others continue. */
 export function startTestCases(
-  session: Pick<Session, 'seen' | 'problem'>,
+  session: Pick<Session, 'responses' | 'problem'>,
   planned: readonly PlannedCase[],
   createGenerator: (planned: PlannedCase) => Judging<unknown>,
 ): CollectProbes {
@@ -41,7 +41,7 @@ export function startTestCases(
   }
   const onError = (generator: Judging<unknown>, error: unknown): void => reportDefect(checksByGenerator.get(generator), error);
   return (onlyNew = false) => {
-    const responsesSoFar = session.seen.currentView();
+    const responsesSoFar = session.responses.currentView();
     return onlyNew ? driver.advanceWhileInFlight(responsesSoFar, onError) : driver.advance(responsesSoFar, onError);
   };
 }

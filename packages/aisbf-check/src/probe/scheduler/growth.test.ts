@@ -58,22 +58,22 @@ const broken = (text: string): never => {
 /** Counts the lookups of one scheduler pass after every probe has a response. */
 function looksOfSending(check: Check, nodes: number): number {
   const { ctx, record } = runsOf(check)(nodes);
-  const { cells } = planRun([check], ctx, undefined, broken);
-  expect(cells.length).toBeGreaterThan(0);
-  const seen = counting(record.observations);
-  const open = startTestCases({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))();
+  const { cases } = planRun([check], ctx, undefined, broken);
+  expect(cases.length).toBeGreaterThan(0);
+  const responses = counting(record.observations);
+  const open = startTestCases({ responses, problem: broken }, cases, ({ check: own, test }) => judgeCase(own, test, ctx))();
   expect(open).toEqual([]);
-  return seen.looks;
+  return responses.looks;
 }
 
 /** Counts the lookups of judging. */
 function looksOfJudging(check: Check, nodes: number): number {
   const { ctx, record } = runsOf(check)(nodes);
-  const seen = counting(record.observations);
-  const look = seen.currentView();
+  const responses = counting(record.observations);
+  const look = responses.currentView();
   const fresh = { ...ctx };
   for (const testCase of check.cells(ctx)) judged(check, testCase, fresh, look);
-  return seen.looks;
+  return responses.looks;
 }
 
 /** A new check may need a declaration that this cluster lacks. */

@@ -30,7 +30,7 @@ export class PendingProbes {
   }
 
   get hasRoundEnded(): boolean {
-    const isFinished = ({ key }: ProbeRequest): boolean => !this.#keysInBatches.has(key) || this.session.seen.has(key);
+    const isFinished = ({ key }: ProbeRequest): boolean => !this.#keysInBatches.has(key) || this.session.responses.has(key);
     return this.#roundProbes.every(isFinished);
   }
 
@@ -77,7 +77,7 @@ export class PendingProbes {
    */
   async waitForChange(minWaitMs: number, shouldWake: () => boolean): Promise<void> {
     const batchEnded = Promise.race(this.#batches.keys()).then(() => true);
-    const outcomeArrived = this.session.seen.next().then(() => true);
+    const outcomeArrived = this.session.responses.next().then(() => true);
     await Promise.race([batchEnded, sleep(minWaitMs, undefined, { ref: false })]);
     for (;;) {
       const tick = sleep(OVERDUE_CHECK_MS, false, { ref: false });
@@ -94,6 +94,6 @@ export class PendingProbes {
   }
 
   #withoutOutcome(): readonly ProbeRequest[] {
-    return [...this.#batches.values()].flat().filter(({ key }) => !this.session.seen.has(key));
+    return [...this.#batches.values()].flat().filter(({ key }) => !this.session.responses.has(key));
   }
 }

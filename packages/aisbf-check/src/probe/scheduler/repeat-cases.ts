@@ -30,19 +30,19 @@ export async function repeatCases(
   const repeated: Repeated[] = [];
   let remainingRequests = MAX_REPEATED_REQUESTS;
   for (let attempt = 2; remainingRequests > 0 && !session.signal.aborted; attempt += 1) {
-    const recordSoFar = { ...events, repeated, observations: [...session.seen.all()] };
+    const recordSoFar = { ...events, repeated, observations: [...session.responses.all()] };
     const repetition = choose(recordSoFar, remainingRequests);
     const wantedIds = new Set(repetition?.cells);
-    const cases = planned.filter(({ cell }) => wantedIds.has(caseId(cell)));
+    const cases = planned.filter(({ test }) => wantedIds.has(caseId(test)));
     if (cases.length === 0) return undefined;
-    const caseIds = cases.map(({ cell }) => caseId(cell));
+    const caseIds = cases.map(({ test }) => caseId(test));
     const event: Repeated = { type: 'repeated', nth: attempt, ...repetition, cells: caseIds };
     repeated.push(event);
     session.emit(event);
     // Each attempt has its own context, so that its probes differ from the earlier ones.
     const repeatContext = contextForRepetition(ctx, attempt, event.unchanged);
     const sentBefore = session.budget.spent.requests;
-    const rerunTestCase = ({ check, cell }: PlannedCase) => judgeAgain(check, cell, repeatContext, attempt);
+    const rerunTestCase = ({ check, test }: PlannedCase) => judgeAgain(check, test, repeatContext, attempt);
     const stopReason = await sendAll(session, cases, rerunTestCase);
     if (stopReason !== undefined) return stopReason;
     // Charging at least 1 request for each test case makes sure that the loop ends.

@@ -41,8 +41,8 @@ export async function sendAll(
   const stages = new StageOrder(session.cluster, session.stageOf, session.ledgers.specProbes);
   const specs = new SpecOrder(session.cluster);
   const collect = startTestCases(session, planned, (one) => {
-    const generator = stages.track(one.cell, specs.track(one.cell, createGenerator(one)));
-    return session.depth?.track(one.cell, generator) ?? generator;
+    const generator = stages.track(one.test, specs.track(one.test, createGenerator(one)));
+    return session.depth?.track(one.test, generator) ?? generator;
   });
   const pending = new PendingProbes(session);
   const constraints = new Constraints();

@@ -25,7 +25,7 @@ function planOf(nodes: number, routes: number, cluster: Partial<Cluster>, select
   return planRun(allChecks, ctx, selection, broken);
 }
 
-const casesOf = ({ cells }: Plan, check: string): readonly TestCase[] => cells.flatMap(({ cell }) => (cell.check === check ? cell : []));
+const casesOf = ({ cases }: Plan, check: string): readonly TestCase[] => cases.flatMap(({ test }) => (test.check === check ? test : []));
 const directIn = (plan: Plan, check = 'route-matrix'): readonly TestCase[] =>
   casesOf(plan, check).filter(({ entry }) => entry === 'direct');
 const pairs = (cases: readonly TestCase[], ...[one, other]: readonly ['node' | 'route', 'route' | 'identity']): number =>

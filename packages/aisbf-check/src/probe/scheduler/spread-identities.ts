@@ -35,7 +35,7 @@ export function oneIdentityEach<T extends TestCase>(chats: readonly T[]): readon
 }
 
 interface ReducedPlan {
-  readonly cells: readonly PlannedCase[];
+  readonly cases: readonly PlannedCase[];
   /** The completion budget at which no test case is dropped. */
   readonly completionsForAll: number;
 }
@@ -48,15 +48,15 @@ export function spreadIdentities(planned: readonly PlannedCase[], { allow, budge
   const maxCompletions = budget?.completions;
   const maySpendTokens = allow.includes('spends');
   if (maxCompletions === undefined || !maySpendTokens) return undefined;
-  const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ cell }) => cell);
+  const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ test }) => test);
   const chats = uniqBy(chatCases, chatKey);
   const directChats = chats.filter(({ node }) => node !== undefined);
   const completionsForAll = Math.ceil(chats.length / ROUTE_CHAT_SHARE);
   if (completionsForAll <= maxCompletions || isSmallCluster(directChats)) return undefined;
   const kept = new Set(oneIdentityEach(directChats).map(chatKey));
-  const isKept = ({ check, cell }: PlannedCase): boolean => {
-    const isDirectChat = check.isChatOfEach === true && cell.node !== undefined;
-    return !isDirectChat || kept.has(chatKey(cell));
+  const isKept = ({ check, test }: PlannedCase): boolean => {
+    const isDirectChat = check.isChatOfEach === true && test.node !== undefined;
+    return !isDirectChat || kept.has(chatKey(test));
   };
-  return { cells: planned.filter(isKept), completionsForAll };
+  return { cases: planned.filter(isKept), completionsForAll };
 }

@@ -62,7 +62,7 @@ async function entriesOf(session: Session, chat: unknown, endpoint = ''): Promis
  * @param markedKey the probe key of that chat
  */
 export async function skipUnlessCacheHit(session: Session, request: HttpRequest, markedKey: string): Promise<Outcome | undefined> {
-  const marked = session.seen.get(markedKey)?.question;
+  const marked = session.responses.get(markedKey)?.question;
   if (marked?.kind !== 'http' || !isEqual(marked.to, request.to)) return UNKNOWN_READER;
   const markedBody = withSecretsInRequest(marked, session.redactor).body;
   const { body } = withSecretsInRequest(request, session.redactor);

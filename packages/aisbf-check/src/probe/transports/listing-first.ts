@@ -19,7 +19,7 @@ export async function listBeforeFirstChat(
   { to, chat }: HttpRequest,
   send: (listing: HttpRequest) => Promise<Observation>,
 ): Promise<void> {
-  const { context, providerGuard, cluster, seen } = session;
+  const { context, providerGuard, cluster, responses } = session;
   const [provider] = chat?.kind === 'direct' ? (chat.providers ?? []) : [];
   const [global] = globalIdentities(cluster);
   if (context === undefined || provider === undefined || global === undefined || to.kind !== 'node') return;
@@ -27,11 +27,11 @@ export async function listBeforeFirstChat(
   if (providerGuard.harmAllowed || !cluster.allow.includes('spends') || !providerGuard.isUntested(provider, to.id)) return;
 
   const list = async (node: string, nth: string, more: Pick<HttpRequest, 'confirmsCutLink'> = {}) => {
-    const accepted = valueFrom(attempt(acceptedGlobal(context, node)), seen);
+    const accepted = valueFrom(attempt(acceptedGlobal(context, node)), responses);
     const bearer = asIdentity(accepted?.kind === 'value' ? accepted.value.value : global.id);
     const parts = { to: toNode(node), bearer, path: providerListingPath(provider), nth };
     const listing = { ...getRequest(context, parts), listsProvider: provider, ...more };
-    return exchangeOf(listing, seen.get(listing.key) ?? (await send(listing)));
+    return exchangeOf(listing, responses.get(listing.key) ?? (await send(listing)));
   };
   if (!hasNoConnection(await list(to.id, 'before the first chat'))) return;
   for (const { id } of probedNodes(cluster).filter(({ id }) => id !== to.id)) {

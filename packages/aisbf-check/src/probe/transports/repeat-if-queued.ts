@@ -31,9 +31,9 @@ function sharedMsOf(ledgers: Ledgers, request: HttpRequest, sentMs: number): num
 }
 
 /** A member may have rejected the chat before another completed it. A second rejection could start its cooldown. */
-function mayHaveFailedOver({ context, seen, providerGuard }: Session, request: HttpRequest, outcome: Outcome): boolean {
+function mayHaveFailedOver({ context, responses: recorded, providerGuard }: Session, request: HttpRequest, outcome: Outcome): boolean {
   const unrecorded = { question: request, outcome, attempt: 1, round: 0, at: '', atMs: 0, durationMs: 0 };
-  const responses: Responses = { get: (key) => (key === request.key ? unrecorded : seen.get(key)), all: () => seen.all() };
+  const responses: Responses = { get: (key) => (key === request.key ? unrecorded : recorded.get(key)), all: () => recorded.all() };
   const failovers = context && valueFrom(failoversOf(context, request, providerGuard.accepted), responses);
   return failovers?.some(({ passedOver }) => passedOver.length > 0) ?? true;
 }

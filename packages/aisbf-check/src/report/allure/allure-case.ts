@@ -68,20 +68,20 @@ const ALLURE_SEVERITY: Readonly<Record<Severity, string>> = { critical: 'critica
 const nonEmptyLabels = (pairs: readonly (readonly [string, string | undefined])[]): readonly AllureLabel[] =>
   pairs.map(([name, value = '']) => ({ name, value })).filter(({ value }) => value !== '');
 
-function targetNameOf({ cell }: JudgedCase): string {
-  if (cell.entry === 'balancer') return 'balancer';
-  return cell.node ?? 'cluster';
+function targetNameOf({ test }: JudgedCase): string {
+  if (test.entry === 'balancer') return 'balancer';
+  return test.node ?? 'cluster';
 }
 
-function parametersOf({ cell, factors }: JudgedCase): readonly AllureLabel[] {
+function parametersOf({ test, factors }: JudgedCase): readonly AllureLabel[] {
   return nonEmptyLabels([
-    ['node', cell.node ?? factors.node],
-    ['identity', cell.identity ?? factors.identity],
-    ['route', cell.route ?? factors.route],
+    ['node', test.node ?? factors.node],
+    ['identity', test.identity ?? factors.identity],
+    ['route', test.route ?? factors.route],
     ['provider', factors.provider ?? factors.candidates?.join(', ')],
-    ['entry', cell.entry ?? factors.entry],
+    ['entry', test.entry ?? factors.entry],
     ['environment', factors.environment],
-    ['part', cell.part],
+    ['part', test.part],
   ]);
 }
 
@@ -90,29 +90,29 @@ function labelsOf(judged: JudgedCase, check: Check | undefined, causes: readonly
   return nonEmptyLabels([
     ['id', judged.id],
     ['parentSuite', cluster],
-    ['suite', judged.cell.check],
+    ['suite', judged.test.check],
     ['subSuite', target],
     ['layer', check?.layer],
     ['severity', check === undefined ? undefined : ALLURE_SEVERITY[check.severity]],
     ...causes.map(({ id }) => ['finding', id] as const),
     // Allure's timeline groups its rows by host and thread.
     ['host', target],
-    ['thread', judged.cell.check],
+    ['thread', judged.test.check],
     ['framework', 'aisbf-check'],
   ]);
 }
 
 /** A test case without a request gets the start of the run. */
-function timeSpanOf({ verdict }: JudgedCase, { seen, record }: RunView): { readonly start: number; readonly stop: number } {
-  const decisive = verdict.evidence.map((key) => seen.get(key)).find((observation) => observation !== undefined);
+function timeSpanOf({ result }: JudgedCase, { responses, record }: RunView): { readonly start: number; readonly stop: number } {
+  const decisive = result.evidence.map((key) => responses.get(key)).find((observation) => observation !== undefined);
   const start = Date.parse(decisive?.at ?? record.started.at);
   return { start, stop: start + Math.round(decisive?.durationMs ?? 0) };
 }
 
 /** A test whose request has no result also gets the differences of the headline. */
-function differencesOf({ verdict }: JudgedCase, causes: readonly Finding[], differences: readonly Difference[]): readonly Difference[] {
-  if (verdict.status === 'pass') return [];
-  const headline = verdict.status === 'fail' || verdict.evidence.length === 0 ? [] : differencesFor({ differences });
+function differencesOf({ result }: JudgedCase, causes: readonly Finding[], differences: readonly Difference[]): readonly Difference[] {
+  if (result.status === 'pass') return [];
+  const headline = result.status === 'fail' || result.evidence.length === 0 ? [] : differencesFor({ differences });
   return [...headline, ...causes.flatMap((finding) => differencesFor({ differences }, finding))];
 }
 
@@ -131,10 +131,10 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[], dif
 function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
   const failure = caseFailure(judged, view);
   const specLabels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
-  const { latencyMs } = specDataOf(judged.verdict);
+  const { latencyMs } = specDataOf(judged.result);
   return {
     ...baseResult,
-    name: specTestName(judged.cell),
+    name: specTestName(judged.test),
     titlePath: [view.record.started.cluster.name, spec.file, spec.name],
     labels: [
       ...baseResult.labels.filter(({ name }) => !(name in specLabels)),
@@ -150,9 +150,9 @@ function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view
 }
 
 /** A test case that passed carries the title of its check only if the run could test all of that title. Otherwise it says what it saw. */
-function headingOf({ verdict }: JudgedCase, check: Check | undefined, view: RunView): string | undefined {
-  const claimsTooMuch = check !== undefined && verdict.status === 'pass' && whyTitleIsUnproven(view, check) !== undefined;
-  return claimsTooMuch ? `${check.id}: ${verdict.reason}` : check?.title;
+function headingOf({ result }: JudgedCase, check: Check | undefined, view: RunView): string | undefined {
+  const claimsTooMuch = check !== undefined && result.status === 'pass' && whyTitleIsUnproven(view, check) !== undefined;
+  return claimsTooMuch ? `${check.id}: ${result.reason}` : check?.title;
 }
 
 /** Returns a skipped test for a check whose title is not proven, although none of its test cases shows that. */
@@ -184,23 +184,23 @@ export function allureGap(check: Check, view: RunView): AllureCase | undefined {
 
 /** Returns undefined if the test case is not applicable. */
 export function allureCase(judged: JudgedCase, { view, checks, causes, differences = [] }: AllureInput): AllureCase | undefined {
-  const { id, cell, verdict } = judged;
-  if (verdict.status === 'not-applicable') return undefined;
-  const check = checks.find((candidate) => candidate.id === cell.check);
+  const { id, test, result } = judged;
+  if (result.status === 'not-applicable') return undefined;
+  const check = checks.find((candidate) => candidate.id === test.check);
   const findings = causes.get(id) ?? [];
   const cluster = view.record.started.cluster.name;
-  const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
+  const command = result.status === 'pass' ? undefined : repeatCommand(judged, view);
   const failure = caseFailure(judged, view);
   const baseResult: AllureCase = {
-    name: testName(cell, headingOf(judged, check, view)),
-    status: ALLURE_STATUS[verdict.status],
-    ...(verdict.status === 'pass' ? {} : { message: reasonOf(judged, view) }),
-    ...(command === undefined ? {} : { trace: `${verdict.code}\n\nRepeat it with:\n${command}` }),
+    name: testName(test, headingOf(judged, check, view)),
+    status: ALLURE_STATUS[result.status],
+    ...(result.status === 'pass' ? {} : { message: reasonOf(judged, view) }),
+    ...(command === undefined ? {} : { trace: `${result.code}\n\nRepeat it with:\n${command}` }),
     ...(failure === undefined ? {} : { trace: failureText(failure) }),
-    flaky: verdict.flaky === true,
+    flaky: result.flaky === true,
     historyId: id,
     testCaseId: `${encodeURIComponent(cluster)}/${id}`,
-    titlePath: [cluster, cell.check, targetNameOf(judged)],
+    titlePath: [cluster, test.check, targetNameOf(judged)],
     description: descriptionOf(check, findings, differencesOf(judged, findings, differences)),
     labels: labelsOf(judged, check, findings, cluster),
     parameters: parametersOf(judged),

@@ -89,18 +89,18 @@ function toAttachment(observation: Observation): AllureAttachment {
   };
 }
 
-const evidenceOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
-  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
+const evidenceOf = ({ result }: JudgedCase, { responses }: RunView): readonly Observation[] =>
+  result.evidence.flatMap((key) => responses.get(key) ?? []);
 
 export function responseAttachments(judged: JudgedCase, view: RunView): readonly AllureAttachment[] {
-  const maxAttachments = judged.verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
+  const maxAttachments = judged.result.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
   return evidenceOf(judged, view).slice(0, maxAttachments).map(toAttachment);
 }
 
-function stepStatus({ outcome }: Observation, isDecisive: boolean, { verdict }: JudgedCase): AllureStep['status'] {
+function stepStatus({ outcome }: Observation, isDecisive: boolean, { result }: JudgedCase): AllureStep['status'] {
   if (outcome.kind === 'withheld') return 'skipped';
-  if (isDecisive && verdict.status === 'fail') return 'failed';
-  return outcome.kind === 'unanswered' || (isDecisive && verdict.status === 'unknown') ? 'broken' : 'passed';
+  if (isDecisive && result.status === 'fail') return 'failed';
+  return outcome.kind === 'unanswered' || (isDecisive && result.status === 'unknown') ? 'broken' : 'passed';
 }
 
 /** Returns the requests on which a result rests, in the order in which they were sent. */

@@ -16,8 +16,8 @@ import { differencesOfRun } from './run-differences.js';
 const failed = assessOnItsDay(stored('x02-key-revoked-on-two-nodes'), allChecks);
 const { view } = failed;
 // Without its findings, the same run has a spec without a result, and nothing that explains it.
-const cells = view.cells.filter(({ verdict }) => verdict.status !== 'fail');
-const unexplained = { view: { ...view, cells }, causes: new Map() };
+const cases = view.cases.filter(({ result }) => result.status !== 'fail');
+const unexplained = { view: { ...view, cases }, causes: new Map() };
 const inconclusive = {
   ...unexplained,
   document: buildDocument(unexplained.view, { findings: [], explained: new Set() }, { checks: allChecks, record: null }),
@@ -62,7 +62,7 @@ describe.each([
   });
 
   it('shows them in Allure, at a test that did not pass', () => {
-    const spec = run.view.cells.find(({ cell, verdict }) => cell.check === 'specs' && verdict.status !== 'pass') ?? expect.unreachable();
+    const spec = run.view.cases.find(({ test, result }) => test.check === 'specs' && result.status !== 'pass') ?? expect.unreachable();
     const { differences } = run.document;
     expect(allureCase(spec, { ...run, checks: allChecks, differences })?.description).toMatch(ROWS);
   });

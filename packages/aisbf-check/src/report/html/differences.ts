@@ -21,12 +21,12 @@ function rowOf(testCase: JudgedCase): Markup {
   const majorityNodes = dataStrings(testCase, 'majorityNodes').join(', ');
   const comparedWith = majorityNodes === '' ? 'the declared value' : majorityNodes;
   const diff = dataStrings(testCase, 'diff').map(diffLine);
-  const { node } = testCase.cell;
+  const { node } = testCase.test;
   return html`<tr><th scope="row">${node}</th><td>${item}</td><td>${comparedWith}</td><td><pre>${diff}</pre></td></tr>`;
 }
 
 export function nodeDifferencesSection(view: RunView): Markup {
-  const cases = view.cells.filter(
+  const cases = view.cases.filter(
     (testCase) => failedWith(testCase, 'differs', 'not-as-declared') && dataStrings(testCase, 'diff').length > 0,
   );
   if (cases.length === 0) return EMPTY_MARKUP;

@@ -44,7 +44,7 @@ export function withoutUnsentSpecs(finding: Finding, { view, causes }: Assessmen
   const fingerprint = fingerprintOf(finding);
   const unsent = casesBySpec(view).flatMap(({ spec, cases }) => {
     const explained = cases.filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprint));
-    return explained.length > 0 && explained.every(({ verdict }) => verdict.status === 'not-evaluated') ? [spec.name] : [];
+    return explained.length > 0 && explained.every(({ result }) => result.status === 'not-evaluated') ? [spec.name] : [];
   });
   return { ...finding, specs: difference(finding.specs ?? [], unsent) };
 }

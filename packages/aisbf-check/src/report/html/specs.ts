@@ -58,7 +58,7 @@ function specGrid(view: RunView, rows: readonly SpecRow[], suspects: readonly st
 
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
-  const { status } = failure.first.verdict;
+  const { status } = failure.first.result;
   const source = frame === undefined ? EMPTY_MARKUP : html`<pre class="frame" tabindex="0">${frame}</pre>`;
   const repeat = command === undefined ? EMPTY_MARKUP : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
   const summary = html`<summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary>`;

@@ -23,7 +23,7 @@ function customAttributes(observation: Observation, usage: ProbeUsage | undefine
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
   const decidedCases = usage?.decided ?? [];
-  const specCases = decidedCases.map(({ cell }) => cell).filter(({ check }) => check === SPECS_CHECK);
+  const specCases = decidedCases.map(({ test }) => test).filter(({ check }) => check === SPECS_CHECK);
   const specs = specCases.map(({ part }) => part).filter((part) => part !== undefined);
   // A key ends with a hash such as ` #3fa9`. HTTP requests omit the key, because it may contain a user name.
   const keyWithoutHash = question.kind === 'http' ? undefined : question.key.replace(/ #[0-9a-f]+\b.*$/, '');
@@ -55,7 +55,7 @@ function spanStatusOf(
 ): { readonly status: SpanStatus; readonly errorType?: string } {
   const error = (message: string, errorType: string) => ({ status: { code: SpanStatusCode.ERROR, message }, errorType });
   const httpStatus = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : undefined;
-  const failedResult = usage?.decided.find(({ verdict }) => verdict.status === 'fail')?.verdict;
+  const failedResult = usage?.decided.find(({ result }) => result.status === 'fail')?.result;
   if (outcome.kind === 'unanswered') return error(failedResult?.reason ?? outcome.message, outcome.class);
   const isUsedByCheck = usage !== undefined;
   const isServerError = httpStatus !== undefined && httpStatus >= 500;

@@ -27,14 +27,14 @@ function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, n
 type SpanLookup = (probeKey: string) => SpanContext | undefined;
 
 function linksOf({ view, causes }: Assessment, contextOf: SpanLookup): readonly Link[] {
-  return view.cells.flatMap(({ id, verdict }) => {
-    if (verdict.status !== 'fail') return [];
+  return view.cases.flatMap(({ id, result }) => {
+    if (result.status !== 'fail') return [];
     // The evidence is a list of probe keys, which begins with the deciding probe.
-    const context = verdict.evidence.map(contextOf).find((candidate) => candidate !== undefined);
+    const context = result.evidence.map(contextOf).find((candidate) => candidate !== undefined);
     if (context === undefined) return [];
     const findings = causes.get(id)?.map((finding) => finding.id) ?? [];
     return [
-      { context, attributes: { 'aisbf_check.test_case': id, 'aisbf_check.findings': findings, 'aisbf_check.reason': verdict.reason } },
+      { context, attributes: { 'aisbf_check.test_case': id, 'aisbf_check.findings': findings, 'aisbf_check.reason': result.reason } },
     ];
   });
 }

@@ -44,7 +44,7 @@ function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>):
 }
 
 export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
-  const { record, cells, seen } = assessment.view;
+  const { record, cases, responses } = assessment.view;
   const { started, observations } = record;
   const ids = new SpanIds(record);
   const isTraced = observations.some(({ traceparent }) => traceparent !== undefined);
@@ -56,15 +56,15 @@ export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
   const producer = { resource: resourceOf(started), instrumentationScope: { name: 'aisbf-check', version: started.tool } };
   const times = timesOf(assessment, contextBySentProbe.keys());
   for (const traceId of ids.traceIds) {
-    const rootSpan = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(seen.get(key)));
+    const rootSpan = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(responses.get(key)));
     yield readableSpan(rootSpan, producer);
   }
   const outerProbeOf = outerProbes(observations);
-  const usageByKey = probeUsageByKey(cells);
+  const usageByKey = probeUsageByKey(cases);
   for (const [observation, context] of contextBySentProbe) {
     const usage = usageByKey.get(observation.question.key);
     // If a probe was sent several times, only its last response decides test cases.
-    const isLastAttempt = seen.get(observation.question.key) === observation;
+    const isLastAttempt = responses.get(observation.question.key) === observation;
     const usageOfAttempt = usage === undefined || isLastAttempt ? usage : { ...usage, decided: [] };
     const outerContext = contextOf(outerProbeOf.get(observation));
     const parent = outerContext?.traceId === context.traceId ? outerContext : ids.run(context.traceId);

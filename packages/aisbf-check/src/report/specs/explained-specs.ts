@@ -12,14 +12,14 @@ interface FindingsWithCauses {
 export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
   const specNameByCase = new Map<string, string>();
   for (const { spec, cases } of casesBySpec(view)) {
-    const notPassed = cases.filter(hasSpecResult).filter(({ verdict }) => verdict.status !== 'pass');
+    const notPassed = cases.filter(hasSpecResult).filter(({ result }) => result.status !== 'pass');
     for (const { id } of notPassed) specNameByCase.set(id, spec.name);
   }
   if (specNameByCase.size === 0) return diagnosis;
   const namesAsDeclared = uniq([...specNameByCase.values()]);
   const findingsWithSpecs = new Map<Finding, Finding>();
-  for (const { finding, cells } of diagnosis.causes) {
-    const explained = new Set(cells.map((id) => specNameByCase.get(id)));
+  for (const { finding, cases } of diagnosis.causes) {
+    const explained = new Set(cases.map((id) => specNameByCase.get(id)));
     const specs = namesAsDeclared.filter((name) => explained.has(name));
     if (specs.length > 0) findingsWithSpecs.set(finding, { ...finding, specs });
   }

@@ -8,7 +8,7 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { hasSpecResult } from './spec-cases.js';
 
 function unmetExpectation(testCase: JudgedCase): Mismatch | undefined {
-  const { unmet, expected, max, ms, tokens } = testCase.verdict.data;
+  const { unmet, expected, max, ms, tokens } = testCase.result.data;
   const received = dataString(testCase, 'received') ?? '';
   if (unmet === 'content') return mismatch(`the content to match ${expected}`, received);
   if (unmet === 'schema') return mismatch(`a response of the schema ${expected}`, received);
@@ -18,27 +18,27 @@ function unmetExpectation(testCase: JudgedCase): Mismatch | undefined {
   return time?.kind === 'mismatch' ? time : undefined;
 }
 
-function wrongResponse({ cell, verdict }: JudgedCase, { seen, ctx }: RunView): Mismatch | undefined {
-  const observation = seen.get(verdict.evidence[0] ?? '');
+function wrongResponse({ test, result }: JudgedCase, { responses, ctx }: RunView): Mismatch | undefined {
+  const observation = responses.get(result.evidence[0] ?? '');
   if (observation?.question.kind !== 'http') return undefined;
   const { question, outcome } = observation;
   if (outcome.kind === 'unanswered') return mismatch('a response', `none (${failureText(outcome.class)})`);
   const exchange = exchangeOf(question, observation);
   if (!hasResponse(exchange)) return undefined;
-  const status = ctx.cluster.routes.find(({ id }) => id === cell.route)?.expect.status ?? 200;
+  const status = ctx.cluster.routes.find(({ id }) => id === test.route)?.expect.status ?? 200;
   const evaluation = evaluateStatusOf({ kind: 'status', accepted: [status] }, exchange);
   return evaluation.kind === 'mismatch' ? evaluation : incompleteResponse(exchange);
 }
 
 /** Words a failed entry of `routes` as a spec would. Returns undefined if only the result's own reason can say it. */
 export function shortFormMismatch(testCase: JudgedCase, view: RunView): Mismatch | undefined {
-  const isShortForm = !hasSpecResult(testCase) && declaredSpecNameOf(view.ctx.cluster, testCase.cell) !== undefined;
-  if (!isShortForm || testCase.verdict.status !== 'fail') return undefined;
+  const isShortForm = !hasSpecResult(testCase) && declaredSpecNameOf(view.ctx.cluster, testCase.test) !== undefined;
+  if (!isShortForm || testCase.result.status !== 'fail') return undefined;
   return unmetExpectation(testCase) ?? wrongResponse(testCase, view);
 }
 
 /** Returns the sentence that reports show for a test that did not pass. */
 export function reasonOf(testCase: JudgedCase, view: RunView): string {
   const found = shortFormMismatch(testCase, view);
-  return found === undefined ? testCase.verdict.reason : `expected ${found.expected}, got ${found.received}`;
+  return found === undefined ? testCase.result.reason : `expected ${found.expected}, got ${found.received}`;
 }

@@ -10,11 +10,11 @@ import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 // Finds the test that the user declared for each test case, so that a report can group the results and point to a line of the user's file.
 // Such a test is a spec, or a "short form": an entry of `routes` or `consistency` in the cluster file, which a built-in check evaluates.
 
-export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
+export const isSpecCase = ({ test }: JudgedCase): boolean => test.check === SPECS_CHECK;
 
 /** True for a spec, and for a `consistency` item, which runs as a spec and so has the same kind of result. */
-export const hasSpecResult = (testCase: JudgedCase): testCase is JudgedCase & { readonly verdict: TestResult<SpecKind> } =>
-  isSpecCase(testCase) || testCase.cell.check === CONSISTENCY_CHECK;
+export const hasSpecResult = (testCase: JudgedCase): testCase is JudgedCase & { readonly result: TestResult<SpecKind> } =>
+  isSpecCase(testCase) || testCase.test.check === CONSISTENCY_CHECK;
 
 /** A run that was merged from several machines (`vantages`) has a cluster for each machine, because their cluster files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
@@ -26,7 +26,7 @@ const specsByName = memoizePerObject((view: RunView): ReadonlyMap<string, Spec> 
 
 export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
   if (!isSpecCase(testCase)) return undefined;
-  return testCase.cell.part === undefined ? undefined : specsByName(view).get(testCase.cell.part);
+  return testCase.test.part === undefined ? undefined : specsByName(view).get(testCase.test.part);
 }
 
 const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, ShortForm> => {
@@ -38,7 +38,7 @@ export function specOrShortFormOf(testCase: JudgedCase, view: RunView): Spec | S
   if (isSpecCase(testCase)) return specOf(testCase, view);
   const shortForms = shortFormsByName(view);
   if (shortForms.size === 0) return undefined;
-  const name = declaredSpecNameOf(view.ctx.cluster, testCase.cell);
+  const name = declaredSpecNameOf(view.ctx.cluster, testCase.test);
   return name === undefined ? undefined : shortForms.get(name);
 }
 
@@ -52,7 +52,7 @@ const NO_SPEC = '';
 export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   if (all.length === 0) return [];
-  const byName = groupedBy(view.cells, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
+  const byName = groupedBy(view.cases, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
   return all.flatMap((spec) => {
     const cases = byName.get(spec.name);
     return cases === undefined ? [] : [{ spec, cases }];
@@ -60,16 +60,16 @@ export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[
 });
 
 /** Returns the position of the expectation that failed, or that of the whole test if the result names none. */
-export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
-  const isRoute = 'keys' in spec && cell.check !== CONSISTENCY_CHECK;
+export function failureLocationOf(spec: Spec | ShortForm, { test, result }: JudgedCase): SourceLocation {
+  const isRoute = 'keys' in spec && test.check !== CONSISTENCY_CHECK;
   if (isRoute) {
     // The result of a route has no position, but names the key that failed.
-    const unmetExpectation = verdict.data['unmet'];
-    const failedKey = failedKeyOf(cell, unmetExpectation);
+    const unmetExpectation = result.data['unmet'];
+    const failedKey = failedKeyOf(test, unmetExpectation);
     const keyPosition = failedKey === undefined ? undefined : spec.keys[failedKey];
     return keyPosition ?? spec.at;
   }
-  const { line, column = 1, sourceLine = '' } = specDataOf(verdict);
+  const { line, column = 1, sourceLine = '' } = specDataOf(result);
   return !line ? spec.at : { line, column, text: sourceLine };
 }
 

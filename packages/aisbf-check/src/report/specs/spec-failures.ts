@@ -43,11 +43,11 @@ const MAX_TEXT_LENGTH = 1_000;
  */
 export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
   // The result of a route has no line or column. Its field `unmet` names the failed expectation instead.
-  const groupKeyOf = ({ id, verdict: { code, data } }: JudgedCase): string =>
+  const groupKeyOf = ({ id, result: { code, data } }: JudgedCase): string =>
     separately ? id : `${code} ${data['line']} ${data['column']} ${data['unmet']}`;
   const failuresWith = (status: 'fail' | 'unknown'): readonly SpecFailure[] =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
-      const withStatus = cases.filter(({ verdict }) => verdict.status === status);
+      const withStatus = cases.filter(({ result }) => result.status === status);
       const groups = [...groupedBy(withStatus, groupKeyOf).values()];
       return groups.flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
     });
@@ -55,9 +55,9 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
 }
 
 function targetsOf(cases: readonly JudgedCase[]): string {
-  const identities = unique(cases.map(({ cell }) => cell.identity));
+  const identities = unique(cases.map(({ test }) => test.identity));
   const sharedIdentity = cases.length > 1 && identities.length === 1 ? identities[0] : undefined;
-  const targets = unique(cases.map(({ cell }) => targetText(sharedIdentity === undefined ? cell : { ...cell, identity: undefined })));
+  const targets = unique(cases.map(({ test }) => targetText(sharedIdentity === undefined ? test : { ...test, identity: undefined })));
   const more = targets.length > MAX_TARGETS ? `and ${targets.length - MAX_TARGETS} more` : '';
   return [targets.slice(0, MAX_TARGETS).join(', '), more, targetText({ identity: sharedIdentity })].filter(Boolean).join(' ');
 }
@@ -66,10 +66,10 @@ function targetsOf(cases: readonly JudgedCase[]): string {
 function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: number): string | undefined {
   const command = repeatCommand(first, view);
   if (command === undefined || command.length <= maxLength) return command;
-  return safeRerunCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.cell.check] });
+  return safeRerunCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.test.check] });
 }
 
-export const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.verdict);
+export const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.result);
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
 function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDetails['fields'] {
@@ -83,7 +83,7 @@ function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDet
 /** Returns the further expectations that these chats missed, and their replies. A field that is not true of all names its targets. */
 export function chatFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
   const entries = cases.filter(hasSpecResult).flatMap((testCase) => {
-    const { otherMismatches = [], reply } = testCase.verdict.data;
+    const { otherMismatches = [], reply } = testCase.result.data;
     return [
       ...otherMismatches.map(({ expected, received }) => ({
         testCase,
@@ -106,9 +106,9 @@ export function chatFields(cases: readonly JudgedCase[]): FailureDetails['fields
 }
 
 /** A small model may react to the cache marker, so a wrong completion is shown with the prompt that it answers. */
-function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['fields'] {
-  const request = seen.get(verdict.evidence[0] ?? '')?.question;
-  const isWrongCompletion = verdict.code === 'unmet-expectation' && request?.kind === 'http' && request.chat !== undefined;
+function sentField({ result }: JudgedCase, { responses }: RunView): FailureDetails['fields'] {
+  const request = responses.get(result.evidence[0] ?? '')?.question;
+  const isWrongCompletion = result.code === 'unmet-expectation' && request?.kind === 'http' && request.chat !== undefined;
   const prompt = isWrongCompletion ? describeMarkedPrompt(toJson(request.body)) : undefined;
   return prompt === undefined ? [] : [['sent', oneLine(prompt, MAX_TEXT_LENGTH)]];
 }
@@ -120,7 +120,7 @@ export function failureDetails(
   frameWidth?: number,
 ): FailureDetails {
   const { spec, first, cases } = failure;
-  const file = specDataOf(first.verdict).file || spec.file;
+  const file = specDataOf(first.result).file || spec.file;
   const { expected, received } = valuesOf(first, view);
   const at = failureLocationOf(spec, first);
   const reason = reasonOf(first, view);
@@ -145,7 +145,7 @@ export function failureDetails(
 }
 
 export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails | undefined {
-  const { status } = testCase.verdict;
+  const { status } = testCase.result;
   const spec = status === 'fail' || status === 'unknown' ? specOrShortFormOf(testCase, view) : undefined;
   return spec && failureDetails({ spec, first: testCase, cases: [testCase] }, view);
 }

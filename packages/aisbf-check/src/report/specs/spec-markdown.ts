@@ -13,7 +13,7 @@ const MAX_FAILURES = 20;
 function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
   return [
-    `#### ${MARKS[failure.first.verdict.status]} ${markdownText(failure.spec.name)}`,
+    `#### ${MARKS[failure.first.result.status]} ${markdownText(failure.spec.name)}`,
     markdownText(`${position} ${targets}`.trim()),
     ...(frame === undefined ? [] : [markdownCode(frame, 'text')]),
     fields.map(([label, text]) => `- ${label}: ${markdownText(text)}`).join('\n'),

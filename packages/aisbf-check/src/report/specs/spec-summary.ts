@@ -51,19 +51,19 @@ export interface SpecSummary {
 }
 
 /** The key of the deciding probe comes first in the evidence. */
-function durationOf({ evidence: [probeKey] }: TestResult, { seen }: RunView): number | undefined {
-  const durationMs = probeKey === undefined ? undefined : seen.get(probeKey)?.durationMs;
+function durationOf({ evidence: [probeKey] }: TestResult, { responses }: RunView): number | undefined {
+  const durationMs = probeKey === undefined ? undefined : responses.get(probeKey)?.durationMs;
   return durationMs === undefined ? undefined : Math.round(durationMs);
 }
 
 function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView): SpecTestSummary {
-  const { id, cell, verdict } = judged;
-  const { node, entry, identity, vantage } = cell;
-  const { status, reason, flaky, data } = verdict;
-  const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(verdict);
+  const { id, test, result } = judged;
+  const { node, entry, identity, vantage } = test;
+  const { status, reason, flaky, data } = result;
+  const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(result);
   const { line, column } = failureLocationOf(spec, judged);
   // A short form stores no latency, so the duration of its probe is used.
-  const latencyMs = 'steps' in spec ? specDataOf(verdict).latencyMs : durationOf(verdict, view);
+  const latencyMs = 'steps' in spec ? specDataOf(result).latencyMs : durationOf(result, view);
   const missingPermissions = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
   const allow = typeof missingPermissions === 'string' ? decodePermissionSets(missingPermissions)[0]?.join(',') : undefined;
   const failure = { file, line, column, ...omitUndefined({ expected, received }) };
@@ -88,7 +88,7 @@ export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
     line: spec.at.line,
     tags: spec.tags,
     severity: spec.severity,
-    status: mergeStatuses(cases.map(({ verdict }) => verdict.status)) ?? 'not-applicable',
+    status: mergeStatuses(cases.map(({ result }) => result.status)) ?? 'not-applicable',
     tests: cases.map((testCase) => testSummary(spec, testCase, view)),
     ...listedIfAny(warningsOfSpec(spec, cases)),
   }));

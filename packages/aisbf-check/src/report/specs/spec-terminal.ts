@@ -128,7 +128,7 @@ export function renderFailureBlock(block: AlikeFailures, { view, style, width }:
   const { findings, differences, maxCommandLength = MAX_SHORT_COMMAND_LENGTH, maxValueLength } = detail;
   const { example } = block;
   const { position, targets, frame, fields, command } = failureDetails(example, view, maxCommandLength, width - 2);
-  const { status } = example.first.verdict;
+  const { status } = example.first.result;
   const labelled = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${text}`;
   const field = (label: string, text: string): string => labelled(label, wrap(text, width, LABEL_WIDTH + 2));
   const responses = differences.flatMap((difference) => difference.responses);

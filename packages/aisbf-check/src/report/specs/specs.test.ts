@@ -20,16 +20,16 @@ import { readableCaseId } from './readable-id.js';
 
 function result(spec: Spec, node: string, status: TestResult['status'], data: TestResult['data'], reason = 'as expected'): JudgedCase {
   const testCase = judged({ check: 'specs', node, identity: 'ops', part: spec.name }, status, reason, [`http/${node}`]);
-  return { ...testCase, verdict: { ...testCase.verdict, data } };
+  return { ...testCase, result: { ...testCase.result, data } };
 }
 
 /** Builds a run of these specs in which `finding` explains every failure. */
 function assessed(specs: readonly Spec[], cases: readonly JudgedCase[], finding: Finding = aFinding()): Assessment {
   const observations = ['n1', 'n2'].map((node) => observed(httpRequest(node, { path: '/version', step: {} })));
   const view = withCluster(viewOf(cases, observations), { specs });
-  const failed = cases.filter(({ verdict }) => verdict.status === 'fail').map(({ id }) => id);
+  const failed = cases.filter(({ result }) => result.status === 'fail').map(({ id }) => id);
   const found = failed.length === 0 ? [] : [finding];
-  const { findings } = withExplainedSpecs({ findings: found, causes: found.map((cause) => ({ finding: cause, cells: failed })) }, view);
+  const { findings } = withExplainedSpecs({ findings: found, causes: found.map((cause) => ({ finding: cause, cases: failed })) }, view);
   const document = buildDocument(view, { findings, explained: new Set(failed) }, { checks: [aCheck('specs')], record: null });
   return { view, document, causes: new Map(failed.map((id) => [id, findings])) };
 }

@@ -12,6 +12,6 @@ test.each([
   [2600, 500],
 ])('one burst of reads that take %i ms makes a slow node certain after %d ms', (ms, afterMs) => {
   const { record } = rerun({ checks: [nodeHealth], edits: [taking(onNewConnection, ms)] });
-  const candidates = candidatesIn({ record, verdicts: new Map(), isIdle: false }, [nodeHealth], new Date(), true);
+  const candidates = candidatesIn({ record, results: new Map(), isIdle: false }, [nodeHealth], new Date(), true);
   expect(candidates).toMatchObject([{ finding: { id: 'node-slow' }, afterMs }]);
 });

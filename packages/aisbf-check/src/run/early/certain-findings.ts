@@ -39,8 +39,8 @@ export interface Candidate {
  * @param onlyTiming keeps only findings about late or lost responses
  */
 export function candidatesIn(snapshot: RunSnapshot, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
-  const { record, verdicts } = snapshot;
-  const view = { ...judgeRecord(withoutSpecTests(record), checks, contractOf, verdicts), checks };
+  const { record, results } = snapshot;
+  const view = { ...judgeRecord(withoutSpecTests(record), checks, contractOf, results), checks };
   const evidence = collectEvidence(view, snapshot, checks);
   const { settled, failed } = evidence;
   if (settled.size === 0 && failed.size === 0) return [];
@@ -49,8 +49,8 @@ export function candidatesIn(snapshot: RunSnapshot, checks: readonly Check[], no
   const candidates = causes
     .filter((cause) => hasClearSuspect(cause) && isWanted(cause))
     .map((cause) => {
-      const { finding, cells } = cause;
-      return { finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: cells.length === 1 };
+      const { finding, cases } = cause;
+      return { finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: cases.length === 1 };
     });
   // An error that covers several test cases may turn out to explain a single failure too. Findings about one test case wait until that error is likely.
   const widerErrors = candidates.filter(({ finding, hasOneCase }) => !hasOneCase && finding.severity !== 'warning');

@@ -31,7 +31,7 @@ export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number 
 
 /** Returns the test cases that show the cause itself, and not only its effects. By default these are all test cases that the cause explains. */
 export function decisiveCases(view: RunView, cause: Cause): readonly JudgedCase[] {
-  const { cells, restsOn = cells } = cause;
+  const { cases, restsOn = cases } = cause;
   return casesWithIds(view, restsOn);
 }
 
@@ -48,12 +48,12 @@ interface Support {
 
 /** Measures the support for a cause. Returns undefined if it is too early to decide about the cause. */
 function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined {
-  const { finding, cells, restsOn = cells, isGeneral } = cause;
+  const { finding, cases, restsOn = cases, isGeneral } = cause;
   // A general cause says only that requests fail somewhere. Pending responses may still show why.
   if (awaitsCache(finding, evidence) || (isGeneral && !evidence.isIdle)) return undefined;
   // A warning counts only test cases that have ended. It is not urgent, and is often a side effect of a failure that shows later.
   const isCounted = (id: CaseId): boolean => finding.severity !== 'warning' || evidence.ended.has(id);
-  const settled = cells.filter((id) => evidence.settled.has(id) && isCounted(id));
+  const settled = cases.filter((id) => evidence.settled.has(id) && isCounted(id));
   const claimsPatternOnNode = hasSuspect(finding, 'node') && finding.pattern !== undefined;
   if (claimsPatternOnNode && settled.length < MIN_REPEATED_CASES) return undefined;
   const wrongCases = settled.filter((id) => evidence.wrong.has(id)).length;
@@ -77,10 +77,10 @@ function isBeyondDoubt({ finding }: Cause, { isProven, isSilent, hasOpenChecks }
   return isProven && !mayBeContradicted && !mayBeNarrowedDown;
 }
 
-function isCompleteOrRepeated({ finding, cells }: Cause, support: Support, { failed }: InterimEvidence): boolean {
+function isCompleteOrRepeated({ finding, cases }: Cause, support: Support, { failed }: InterimEvidence): boolean {
   if (finding.severity === 'warning') return false;
   const isComplete = support.settledCases > 0 && support.lateCases === 0 && !support.hasOpenChecks;
-  const failedCases = cells.filter((id) => failed.has(id)).length;
+  const failedCases = cases.filter((id) => failed.has(id)).length;
   const isRepeated = support.settledCases >= MIN_REPEATED_CASES && failedCases >= MIN_REPEATED_CASES;
   const blamesNodeWithoutProof = hasSuspect(finding, 'node') && !support.isProven;
   return isComplete || (isRepeated && !blamesNodeWithoutProof);
@@ -90,10 +90,10 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   const { view, ended, failed } = evidence;
   if (cause.isGeneral || isOutage(cause.finding) || awaitsStores(cause.finding, evidence)) return false;
   if (awaitsCache(cause.finding, evidence) && !hasRedisKeptKeys(view, cause)) return false;
-  const explained = new Set(cause.cells);
+  const explained = new Set(cause.cases);
   if ([...failed].some((id) => !explained.has(id))) return false;
   const hasSlowReads = (testCase: JudgedCase): boolean =>
-    isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, view.seen));
+    isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, view.responses));
   // An unfinished test case counts only if its reads were slow. A slow chat must first be repeated, because the provider may have had a cold start.
   const hasReliablyFailed = (testCase: JudgedCase): boolean =>
     failed.has(testCase.id) && (ended.has(testCase.id) || hasSlowReads(testCase));
@@ -127,7 +127,7 @@ function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
   const response = lastReading?.outcome.kind === 'answered' ? lastReading.outcome.answer : undefined;
   const monitorResult = response?.kind === 'redis' ? response.watch : undefined;
   if (lastReading === undefined || monitorResult === undefined) return false;
-  const probes = decisiveCases(view, cause).flatMap((testCase) => observationsOf(testCase, view.seen));
+  const probes = decisiveCases(view, cause).flatMap((testCase) => observationsOf(testCase, view.responses));
   const { canaries, writes } = monitorResult;
   const isIntact = canaries.written > 0 && canaries.gone === 0 && writes.refused === 0 && monitorResult.lost.times === 0;
   return isIntact && probes.every(({ atMs }) => atMs <= lastReading.atMs);

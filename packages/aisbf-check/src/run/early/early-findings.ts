@@ -43,11 +43,11 @@ export class EarlyFindings implements RunSnapshotReader {
    * @param isIdle true if no probe is pending
    * @param waiting `long` if all requests in flight have waited for a while, `flowing` if some were only just sent, undefined if there are none
    */
-  isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
+  isDue(results: RunSnapshot['results'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
     return this.#areFailuresDue(results, atMs, isIdle, waiting) || (waiting !== undefined && this.#isSlownessDue(atMs));
   }
 
-  #areFailuresDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
+  #areFailuresDue(results: RunSnapshot['results'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
     const tracker = this.#failureTracker;
     if (waiting === 'flowing' || !tracker.isAffordable(atMs)) return false;
     const hasReportedNothing = this.reported.size === 0;
@@ -85,11 +85,11 @@ export class EarlyFindings implements RunSnapshotReader {
 
   #findCertainFindings(snapshot: RunSnapshot): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
-    const { record, verdicts, isIdle, waiting } = snapshot;
+    const { record, results, isIdle, waiting } = snapshot;
     // The record of a snapshot ends at the moment of the snapshot.
     const atMs = record.ended?.durationMs ?? 0;
-    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(verdicts, atMs, isIdle, waiting);
-    if (!isForSlowness) this.#endedCaseCount = verdicts.size;
+    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(results, atMs, isIdle, waiting);
+    if (!isForSlowness) this.#endedCaseCount = results.size;
     const tracker = isForSlowness ? this.#slownessTracker : this.#failureTracker;
     const findings = tracker.inspect(atMs, () => candidatesIn(snapshot, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);

@@ -14,7 +14,7 @@ export interface InterimEvidence {
   /** The run as if it ended now, with provisional results for the test cases that have not ended. */
   readonly view: RunView;
   /** The final results of the test cases that have ended. */
-  readonly ended: RunSnapshot['verdicts'];
+  readonly ended: RunSnapshot['results'];
   /** True if no probe is pending. */
   readonly isIdle: boolean;
   /** Test cases that failed, provisionally or finally. */
@@ -30,9 +30,9 @@ export interface InterimEvidence {
   readonly silentComponents: () => readonly Suspect[];
 }
 
-const testKeyOf = ({ cell: { check, part, route, entry } }: JudgedCase): string => JSON.stringify([check, part, route, entry]);
+const testKeyOf = ({ test: { check, part, route, entry } }: JudgedCase): string => JSON.stringify([check, part, route, entry]);
 
-const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail' && !isTimingFailure(testCase);
+const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.result.status === 'fail' && !isTimingFailure(testCase);
 
 const idsOf = (cases: readonly JudgedCase[]): ReadonlySet<CaseId> => new Set(cases.map(({ id }) => id));
 
@@ -42,31 +42,31 @@ const silentComponentsIn = (view: RunView): readonly Suspect[] =>
     .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isRedisMonitor(probe)))
     .map(({ component }) => component);
 
-export function collectEvidence(view: RunView, { verdicts, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
-  const { cells, seen } = view;
-  const openCases = cells.filter(({ id }) => !verdicts.has(id));
-  const incompleteTests = new Set(openCases.filter(({ verdict }) => verdict.status === 'not-evaluated').map(testKeyOf));
+export function collectEvidence(view: RunView, { results, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
+  const { cases, responses } = view;
+  const openCases = cases.filter(({ id }) => !results.has(id));
+  const incompleteTests = new Set(openCases.filter(({ result }) => result.status === 'not-evaluated').map(testKeyOf));
   // Checks cache their work for each context object. This copy keeps `hasAllResponses` from using that cache.
   const ctx = { ...view.ctx };
-  const hasAllResponses = ({ cell }: JudgedCase): boolean =>
+  const hasAllResponses = ({ test }: JudgedCase): boolean =>
     checks.some((check) => {
-      if (check.id !== cell.check) return false;
-      const { missing } = replay(judgeCase(check, cell, ctx), seen, notSentPlaceholder);
+      if (check.id !== test.check) return false;
+      const { missing } = replay(judgeCase(check, test, ctx), responses, notSentPlaceholder);
       return missing === 0;
     });
   const isSettled = (testCase: JudgedCase): boolean => {
-    const { status } = testCase.verdict;
+    const { status } = testCase.result;
     const isFailedOrInconclusive = status === 'fail' || status === 'unknown';
     if (!isFailedOrInconclusive || incompleteTests.has(testKeyOf(testCase))) return false;
-    return verdicts.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
+    return results.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
   };
-  const settled = cells.filter(isSettled);
-  const openChecks = new Set(openCases.map(({ cell }) => cell.check));
+  const settled = cases.filter(isSettled);
+  const openChecks = new Set(openCases.map(({ test }) => test.check));
   return {
     view,
-    ended: verdicts,
+    ended: results,
     isIdle,
-    failed: idsOf(cells.filter(({ verdict }) => verdict.status === 'fail')),
+    failed: idsOf(cases.filter(({ result }) => result.status === 'fail')),
     settled: idsOf(settled),
     wrong: idsOf(settled.filter(hasWrongResponse)),
     late: idsOf(settled.filter(isTimingFailure)),

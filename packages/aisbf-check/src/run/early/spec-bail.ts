@@ -21,20 +21,20 @@ interface BailOptions extends Pick<RunChecksOptions, 'failOn' | 'baseline' | 'no
   readonly maxFailedTests?: number | undefined;
 }
 
-const isWrongReply = (testCase: JudgedCase, { seen }: RunView): boolean =>
+const isWrongReply = (testCase: JudgedCase, { responses }: RunView): boolean =>
   hasCode(testCase, 'unmet-expectation') &&
-  testCase.verdict.data['status'] === 200 &&
-  observationsOf(testCase, seen).some(({ question }) => question.kind === 'http' && question.chat !== undefined);
+  testCase.result.data['status'] === 200 &&
+  observationsOf(testCase, responses).some(({ question }) => question.kind === 'http' && question.chat !== undefined);
 
 /** Whether the waived finding, which the run has not made yet, could turn out to be the cause of this failure. */
 function mayCover({ specs, culprits }: Waiver, testCase: JudgedCase, view: RunView): boolean {
   const { cluster } = view.ctx;
-  const { node, identity, route } = testCase.cell;
-  const name = specNameOf(testCase.cell) ?? '';
+  const { node, identity, route } = testCase.test;
+  const name = specNameOf(testCase.test) ?? '';
   const namesAny = (levels: readonly (string | undefined)[]): boolean =>
     culprits.some((written) => levels.some((level) => written === level || written.endsWith(`:${level}`)));
   const nodes = cluster.nodes.map(({ id }) => id);
-  if (specs !== undefined && testCase.cell.check === SPECS_CHECK) return specs.includes(name);
+  if (specs !== undefined && testCase.test.check === SPECS_CHECK) return specs.includes(name);
   if (namesAny([name, identity, route, ...providersOf(testCase), ...(node === undefined ? nodes : [node])])) return true;
   // A store or the whole cluster can be behind any error, but not behind the words of a model.
   return !namesAny([...nodes, ...activeSpecNames(cluster)]) && !isWrongReply(testCase, view);
@@ -59,11 +59,11 @@ export class SpecBail implements RunSnapshotReader {
     return length > this.#inspectedFailures && length >= (this.options.maxFailedTests ?? 1);
   }
 
-  read({ record, verdicts }: RunSnapshot): string | undefined {
+  read({ record, results }: RunSnapshot): string | undefined {
     const { failOn, baseline, now = new Date(), maxFailedTests = 1 } = this.options;
     const ids = this.#failures().map(caseId);
     this.#inspectedFailures = ids.length;
-    const run = assessWith(record, this.checks, { now, failOn, baseline }, verdicts);
+    const run = assessWith(record, this.checks, { now, failOn, baseline }, results);
     const final = casesWithIds(run.view, ids).filter((testCase) => this.#hasFailedForGood(testCase, run, now));
     if (final.length < maxFailedTests) return undefined;
     const allFailed = [...this.tally.specs.values()].flatMap(({ failed }) => failed);
@@ -80,12 +80,12 @@ export class SpecBail implements RunSnapshotReader {
   }
 
   #hasFailedForGood(testCase: JudgedCase, { view, document, causes, standings }: Assessment, now: Date): boolean {
-    const { id, cell } = testCase;
+    const { id, test } = testCase;
     const { failOn, baseline } = this.options;
     if (standings?.get(id) !== 'failed' || !causes.get(id)?.some((finding) => failsRun(finding, failOn))) return false;
     // The whole run may give the failure another cause, which the baseline or a waiver knows.
     const mayBeKnown = baseline?.findings.some(({ specs, checks }) =>
-      cell.check === SPECS_CHECK ? specs?.includes(cell.part ?? '') : checks.includes(cell.check),
+      test.check === SPECS_CHECK ? specs?.includes(test.part ?? '') : checks.includes(test.check),
     );
     const isPending = (waiver: Waiver): boolean =>
       !isExpired(waiver, now) && !document.findings.some((finding) => isAbout(waiver, finding));

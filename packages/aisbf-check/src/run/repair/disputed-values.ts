@@ -19,23 +19,23 @@ const DIGEST_LENGTH = 12;
 const sideSchema = z.object({ nodes: z.array(z.string()), value: z.json() });
 const tieSchema = z.object({ groups: z.array(sideSchema) });
 
-function digestOfValue({ cell, verdict: { data } }: JudgedCase): string | undefined {
+function digestOfValue({ test, result: { data } }: JudgedCase): string | undefined {
   if (!('nodes' in data)) return undefined;
   const sides = tieSchema.safeParse(data).data?.groups ?? [sideSchema.safeParse(data).data];
-  const own = sides.find((side) => side?.nodes.includes(cell.node ?? ''));
+  const own = sides.find((side) => side?.nodes.includes(test.node ?? ''));
   return own && digest(own.value, DIGEST_LENGTH);
 }
 
 /** In a tie, the nodes with the right value fail too. So a value counts as wrong only if the finding could tell whose it is. */
 function isOdd(testCase: JudgedCase, finding: Finding | undefined): boolean {
   if (!failedWith(testCase, 'differs-no-majority')) return failedWith(testCase, 'differs');
-  return finding?.attribution === 'attributed' && finding.culprits.some(({ level }) => level === testCase.cell.node);
+  return finding?.attribution === 'attributed' && finding.culprits.some(({ level }) => level === testCase.test.node);
 }
 
 function valuesOf(view: RunView, testCases: readonly JudgedCase[]): readonly DisputedValue[] {
   return testCases.flatMap((testCase) => {
     const valueDigest = digestOfValue(testCase);
-    return valueDigest === undefined ? [] : { spec: testNameOf(view, testCase.cell), node: testCase.cell.node ?? '', digest: valueDigest };
+    return valueDigest === undefined ? [] : { spec: testNameOf(view, testCase.test), node: testCase.test.node ?? '', digest: valueDigest };
   });
 }
 
@@ -47,7 +47,7 @@ export const oddValuesOf = (finding: Finding, view: RunView, testCases: readonly
   );
 
 /** Returns the values with which nodes passed a comparison, although other nodes differ. */
-export const majorityValuesOf = (view: RunView): readonly DisputedValue[] => valuesOf(view, view.cells.filter(isPassedCase));
+export const majorityValuesOf = (view: RunView): readonly DisputedValue[] => valuesOf(view, view.cases.filter(isPassedCase));
 
 /** True if a test case passes with the value for which it failed, and other nodes still differ. */
 export function passesUnchanged(before: JudgedCase, after: JudgedCase, finding: Finding | undefined): boolean {

@@ -25,16 +25,16 @@ function distinct(members: readonly MemberInTest[]): readonly MemberInTest[] {
 }
 
 const membersIn = (view: RunView, tests: readonly JudgedCase[], namesIn: (test: JudgedCase) => readonly string[]) =>
-  distinct(tests.flatMap((test) => namesIn(test).map((member) => ({ test: testNameOf(view, test.cell), member }))));
+  distinct(tests.flatMap((test) => namesIn(test).map((member) => ({ test: testNameOf(view, test.test), member }))));
 
 function wrongMembersIn(test: JudgedCase): readonly string[] {
   const named = dataStrings(test, 'wrongMembers');
-  return named.length === 0 && isWrongReply(test.verdict) && test.factors.candidates !== undefined ? [UNNAMED_MEMBER] : named;
+  return named.length === 0 && isWrongReply(test.result) && test.factors.candidates !== undefined ? [UNNAMED_MEMBER] : named;
 }
 
 /** Returns the members whose chat gave a finding, with a wrong reply or an error. */
 export function failedMembersOf(finding: Finding, view: RunView, cases: readonly JudgedCase[]): readonly MemberInTest[] {
-  const errors = memberErrorsBehind(finding, view, cases).map(({ test, member }) => ({ test: testNameOf(view, test.cell), member }));
+  const errors = memberErrorsBehind(finding, view, cases).map(({ test, member }) => ({ test: testNameOf(view, test.test), member }));
   return distinct([...errors, ...membersIn(view, cases, wrongMembersIn)]);
 }
 
@@ -46,11 +46,11 @@ const membersWithGoodReply = (test: JudgedCase): readonly string[] =>
 
 /** Returns the members that take turns in a passed test, and gave no right reply in any of its test cases. */
 export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
-  const passed = view.cells.filter(isPassedCase);
+  const passed = view.cases.filter(isPassedCase);
   const right = membersIn(view, passed, (test) => dataStrings(test, 'rightMembers'));
   const unproven = membersIn(view, passed, (test) => {
     // A member without models is untested in every run, and has hidden no other member.
-    const isUnlisted = (dataString(test, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in test.verdict.data);
+    const isUnlisted = (dataString(test, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in test.result.data);
     if (isUnlisted) return [ANY_MEMBER];
     const skippedTurns = dataFieldIs(test, 'whyUntested', 'budget', 'time') ? [UNNAMED_MEMBER] : [];
     return [...difference(dataStrings(test, 'unprovenMembers'), membersWithGoodReply(test)), ...skippedTurns];

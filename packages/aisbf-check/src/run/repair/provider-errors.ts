@@ -58,10 +58,10 @@ export function providerErrorsBehind({ id, culprits }: Finding, view: RunView, c
     ({ provider, node = '' }) => providers.includes(provider) && (nodes.length === 0 || nodes.includes(node)),
   );
   const citedBy = (among: readonly JudgedCase[]) => {
-    const keys = new Set(among.filter(isFailedCase).flatMap(({ verdict }) => verdict.evidence));
+    const keys = new Set(among.filter(isFailedCase).flatMap(({ result }) => result.evidence));
     return ({ chat }: ProviderFailure): boolean => keys.has(chat.request.key);
   };
-  const [own, isOfFailedTest] = [failures.filter(citedBy(cases)), citedBy(view.cells)];
+  const [own, isOfFailedTest] = [failures.filter(citedBy(cases)), citedBy(view.cases)];
   const behind = own.length > 0 || SHOWN_BY_OWN_TESTS.includes(id) ? own : failures.filter((failure) => !isOfFailedTest(failure));
   return distinct(
     behind.map(({ provider, model, node, chat }) => {

@@ -20,9 +20,9 @@ test.for([
   ['specs', 'fail', ['warning', 'error'], 1],
 ] as const)('a test of %s with the status %s and the causes %j leaves %i open', ([check, status, severities, count]) => {
   const { view } = red();
-  const one = view.cells.find(({ cell }) => cell.check === check) ?? expect.unreachable();
+  const one = view.cases.find(({ test }) => test.check === check) ?? expect.unreachable();
   const causes = new Map(severities.length === 0 ? [] : [[one.id, severities.map((severity) => ({ ...finding(), severity }))]]);
-  const facts = runFactsOf({ ...red(), causes, view: { ...view, cells: [{ ...one, verdict: { ...one.verdict, status } }] } });
+  const facts = runFactsOf({ ...red(), causes, view: { ...view, cases: [{ ...one, result: { ...one.result, status } }] } });
   expect(facts.openTests).toHaveLength(count);
   expect(facts.untestedNodes).toHaveLength(status === 'fail' ? 2 : 3);
 });

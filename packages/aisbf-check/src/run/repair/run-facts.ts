@@ -58,17 +58,17 @@ export interface FindingFacts {
 }
 
 /** A healthy cluster skips some built-in tests, but no spec. */
-const isOpen = ({ cell, verdict: { status } }: JudgedCase): boolean =>
-  status === 'fail' || status === 'unknown' || (status === 'not-evaluated' && cell.check === SPECS_CHECK);
+const isOpen = ({ test, result: { status } }: JudgedCase): boolean =>
+  status === 'fail' || status === 'unknown' || (status === 'not-evaluated' && test.check === SPECS_CHECK);
 
 export const runFactsOf = memoizePerObject((run: Assessment): RunFacts => {
   const { view, causes } = run;
   const { cluster } = view.ctx;
-  const tested = new Set(view.cells.filter((one) => isPassedCase(one) || isFailedCase(one)).map(({ cell }) => cell.node));
+  const tested = new Set(view.cases.filter((one) => isPassedCase(one) || isFailedCase(one)).map(({ test }) => test.node));
   const isTolerated = ({ id }: JudgedCase): boolean => causes.get(id)?.every((cause) => !failsRun(cause)) === true;
-  const open = view.cells
+  const open = view.cases
     .filter((one) => (isOpen(one) && !isTolerated(one)) || isLeftOpen(one, run))
-    .map(({ id, cell }) => ({ spec: testNameOf(view, cell), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
+    .map(({ id, test }) => ({ spec: testNameOf(view, test), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
   const majorityValues = majorityValuesOf(view);
   const dashboards = (cluster.dashboards ?? []).map(({ id }) => id);
   const providerErrors = providerErrorsOf(view);
@@ -87,7 +87,7 @@ export const runFactsOf = memoizePerObject((run: Assessment): RunFacts => {
 
 export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts {
   const shown = casesThatShow(finding, run);
-  const cases = shown.map(({ cell }) => cell);
+  const cases = shown.map(({ test }) => test);
   const oddValues = oddValuesOf(finding, run.view, shown);
   const soleUsers = soleUsersOf(shown, run.view);
   const providerErrors = providerErrorsBehind(finding, run.view, shown);

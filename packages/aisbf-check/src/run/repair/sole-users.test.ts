@@ -49,7 +49,7 @@ test.for<readonly [string, readonly (readonly [Bearer, Outcome])[], readonly str
   ['the connection is refused before the token is sent', [[USER, unanswered('refused')]], []],
 ])('in a test case without an identity, %s', ([, requests, users]) => {
   const view = healthy();
-  const stored = [...view.seen.all()].find(({ question }) => question.kind === 'http') ?? expect.unreachable();
+  const stored = [...view.responses.all()].find(({ question }) => question.kind === 'http') ?? expect.unreachable();
   const { question } = stored;
   if (question.kind !== 'http') expect.unreachable();
   const observations = new Map(
@@ -58,7 +58,7 @@ test.for<readonly [string, readonly (readonly [Bearer, Outcome])[], readonly str
       { ...stored, question: { ...question, bearer }, outcome },
     ]),
   );
-  const anyCase = view.cells[0] ?? expect.unreachable();
-  const testCase = { ...anyCase, cell: { check: 'node-health' }, verdict: { ...anyCase.verdict, evidence: [...observations.keys()] } };
-  expect(soleUsersOf([testCase], { ...view, seen: { ...view.seen, get: (key) => observations.get(key) } })).toEqual(users);
+  const anyCase = view.cases[0] ?? expect.unreachable();
+  const testCase = { ...anyCase, test: { check: 'node-health' }, result: { ...anyCase.result, evidence: [...observations.keys()] } };
+  expect(soleUsersOf([testCase], { ...view, responses: { ...view.responses, get: (key) => observations.get(key) } })).toEqual(users);
 });

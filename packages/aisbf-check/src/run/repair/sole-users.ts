@@ -10,8 +10,8 @@ const hasFailed = ({ outcome }: Observation): boolean =>
   outcome.kind === 'unanswered' || (outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status >= 400);
 
 /** Successful requests in the evidence are controls. If none failed, as with a slow response, the first one decided the result. */
-function decisiveRequestsOf(testCase: JudgedCase, { seen }: RunView): readonly Observation[] {
-  const evidence = observationsOf(testCase, seen);
+function decisiveRequestsOf(testCase: JudgedCase, { responses }: RunView): readonly Observation[] {
+  const evidence = observationsOf(testCase, responses);
   return evidence.some(hasFailed) ? evidence.filter(hasFailed) : evidence.slice(0, 1);
 }
 

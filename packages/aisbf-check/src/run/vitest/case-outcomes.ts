@@ -53,8 +53,8 @@ const withoutResult = (code: string, reason: string): string => (code === 'withh
 
 const HINTS: Readonly<Record<string, string>> = { ...SPEC_HINTS, ...PROVIDER_HINTS, budget: 'Raise the budget in the cluster file.' };
 
-function hintsFor({ verdict }: JudgedCase): readonly string[] {
-  const hint = HINTS[String(verdict.data['because'])];
+function hintsFor({ result }: JudgedCase): readonly string[] {
+  const hint = HINTS[String(result.data['because'])];
   return hint === undefined ? [] : [hint];
 }
 
@@ -73,23 +73,23 @@ export class CaseOutcomes {
     this.settlement = settleAssessment(assessment, options);
     this.causeOf = ownCauseIn(assessment, options.failOn);
     this.#standings = new Map(this.settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
-    this.#cases = new Map(assessment.view.cells.map((judged) => [judged.id, judged]));
+    this.#cases = new Map(assessment.view.cases.map((judged) => [judged.id, judged]));
     this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
   }
 
   resultOf(id: CaseId): TestResult | undefined {
-    return this.#cases.get(id)?.verdict;
+    return this.#cases.get(id)?.result;
   }
 
   failedProvidersOf(id: CaseId): readonly string[] {
     const judged = this.#cases.get(id);
     if (judged === undefined || !hasSpecResult(judged)) return [];
-    return judged.verdict.data.failedProviders ?? [];
+    return judged.result.data.failedProviders ?? [];
   }
 
   /** Returns the finding that fails the run in place of a test that it kept from being sent. */
-  withholdingFinding({ id, verdict }: JudgedCase): Finding | undefined {
-    if (verdict.status !== 'not-evaluated' || this.#standings.get(id) !== 'noResult') return undefined;
+  withholdingFinding({ id, result }: JudgedCase): Finding | undefined {
+    if (result.status !== 'not-evaluated' || this.#standings.get(id) !== 'noResult') return undefined;
     if (!this.options.showsEveryFinding) return undefined;
     return this.#findingsOf(id).find((finding) => failsRun(finding, this.options.failOn));
   }
@@ -111,7 +111,7 @@ export class CaseOutcomes {
     const spec = specOrShortFormOf(judged, this.assessment.view);
     const outcome =
       this.#forbiddenOutcome(judged) ??
-      (hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged));
+      (hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.result, spec) : this.#checkOutcome(judged));
     const allure = this.options.withAllure ? caseDetails(judged, this.assessment) : undefined;
     return { ...outcome, ...omitUndefined({ allure, block: outcome.state === 'skipped' ? undefined : this.#blocks().get(id) }) };
   }
@@ -130,22 +130,22 @@ export class CaseOutcomes {
     const tolerated = this.#toleratedOutcome(judged);
     if (tolerated !== undefined) return tolerated;
     // The test shows the duration of the probe that decided it, whose key comes first in the evidence.
-    const [probeKey] = judged.verdict.evidence;
+    const [probeKey] = judged.result.evidence;
     const failure = caseFailure(judged, this.assessment.view);
     return {
       ...this.#plainOutcome(judged),
       ...(failure && this.#sourceOf(failure)),
-      durationMs: probeKey === undefined ? undefined : this.assessment.view.seen.get(probeKey)?.durationMs,
+      durationMs: probeKey === undefined ? undefined : this.assessment.view.responses.get(probeKey)?.durationMs,
     };
   }
 
   #plainOutcome(judged: JudgedCase): TestOutcome {
-    const { status, code } = judged.verdict;
+    const { status, code } = judged.result;
     if (status === 'pass') return { state: 'passed', message: '' };
     const { view } = this.assessment;
     const reason = this.#sharedReasons().get(judged.id) ?? reasonOf(judged, view);
     const state = status === 'fail' ? 'failed' : 'broken';
-    if (declaredSpecNameOf(view.ctx.cluster, judged.cell) !== undefined) {
+    if (declaredSpecNameOf(view.ctx.cluster, judged.test) !== undefined) {
       return {
         state,
         message: this.#message(judged, status === 'fail' ? reason : withoutResult(code, reason), ...hintsFor(judged)),
@@ -169,7 +169,7 @@ export class CaseOutcomes {
     // Once a lab has ended, Vitest's own command would test the real cluster.
     const commandForSpec = isOfEndedLab(view) ? undefined : this.options.commandForSpec;
     if (spec !== undefined && commandForSpec) return commandForSpec(spec.file, spec.at.line);
-    return runnable(rerunDiagnoseCommand(view, spec && hasSpecResult(judged) ? { spec: spec.name } : { checks: [judged.cell.check] }));
+    return runnable(rerunDiagnoseCommand(view, spec && hasSpecResult(judged) ? { spec: spec.name } : { checks: [judged.test.check] }));
   }
 
   /** Returns what the finding `spec-fails` adds to a failure, because that finding has no message of its own. */
@@ -183,7 +183,7 @@ export class CaseOutcomes {
   readonly #blocks = once(() => errorBlocks(this.assessment, this.causeOf));
   readonly #sharedReasons = once(() => sharedReasons(this.assessment.view, this.causeOf));
   readonly #chatLines = once(() => sharedChatLines(this.assessment.view, this.causeOf));
-  readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(hasSpecResult).map(failureFact)));
+  readonly #failureFacts = once(() => new Set(this.assessment.view.cases.filter(hasSpecResult).map(failureFact)));
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec | ShortForm): TestOutcome {
     const { status, flaky, data } = result;
@@ -221,7 +221,7 @@ export class CaseOutcomes {
   #toleratedOutcome(judged: JudgedCase): TestOutcome | undefined {
     const {
       id,
-      verdict: { status, reason },
+      result: { status, reason },
     } = judged;
     const { ended } = this.assessment.view.record;
     const finding = this.withholdingFinding(judged);

@@ -19,14 +19,14 @@ export function errorBlocks({ view, causes }: Assessment, causeOf: OwnCause): Re
   const causesWithExample = new Set<string>();
   const blocks = new Map<CaseId, ErrorBlock>();
   for (const testCase of casesBySpec(view).flatMap(({ cases }) => cases)) {
-    const { id, verdict } = testCase;
-    if (verdict.status === 'pass') continue;
+    const { id, result } = testCase;
+    if (result.status === 'pass') continue;
     const cause = causeOf(testCase);
     const restating = causes.get(id)?.find(restatesFailure);
     const kind = JSON.stringify([cause, restating && adviceOf(restating, view), failureKindOf(testCase, view)]);
     const example = exampleByKind.get(kind);
     if (example !== undefined) blocks.set(id, { id: example, isExample: false });
-    else if (cause !== undefined && (verdict.status !== 'fail' || causesWithExample.has(cause)))
+    else if (cause !== undefined && (result.status !== 'fail' || causesWithExample.has(cause)))
       blocks.set(id, { id: cause, isExample: false });
     else {
       blocks.set(id, { id, isExample: true });

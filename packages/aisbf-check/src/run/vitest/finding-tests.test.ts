@@ -34,7 +34,7 @@ test('a warning is skipped with its advice, unless warnings fail the run', () =>
 test("a check's test case has its time, the command that repeats it, and no label that Allure sets itself", () => {
   const outcomeWith = (status: string) =>
     outcomes.outcomeOf(
-      run.view.cells.find(({ cell, verdict }) => cell.check === 'shared-database' && verdict.status === status)?.id ?? expect.unreachable(),
+      run.view.cases.find(({ test, result }) => test.check === 'shared-database' && result.status === status)?.id ?? expect.unreachable(),
     );
   expect(outcomeWith('pass')).toMatchObject({ state: 'passed', durationMs: expect.any(Number) });
   const { state, message, allure } = outcomeWith('fail');
@@ -52,7 +52,7 @@ test.for([
   ],
 ] as const)('a spec that failed in %s is repeated there', ([, keys, command]) => {
   const failed = runOf({ ...keys, checks: ['specs'], edits: [specFailsOn({ node: 'aisbf-1' })] });
-  const { id } = failed.view.cells.find(({ verdict }) => verdict.status === 'fail') ?? expect.unreachable();
+  const { id } = failed.view.cases.find(({ result }) => result.status === 'fail') ?? expect.unreachable();
   const { message } = new CaseOutcomes(failed, { withAllure: false, commandForSpec: () => 'vitest run' }).outcomeOf(id);
   expect(message).toContain(`Repeat it with: ${command}`);
 });

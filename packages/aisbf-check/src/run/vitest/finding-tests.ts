@@ -52,7 +52,7 @@ function outcomeOf(finding: Finding, cases: readonly CaseId[], outcomes: CaseOut
 
 export function findingTests(outcomes: CaseOutcomes): readonly FindingTest[] {
   const { view, document, causes } = outcomes.assessment;
-  const notPassed = view.cells.filter(({ verdict: { status } }) => status !== 'pass' && status !== 'not-applicable');
+  const notPassed = view.cases.filter(({ result: { status } }) => status !== 'pass' && status !== 'not-applicable');
   const explained = notPassed.flatMap(({ id }) => (causes.get(id) ?? []).map((finding) => ({ id, finding })));
   // Findings are matched by fingerprint, because `document.findings` may hold copies of the objects in `causes`.
   const byFinding = groupBy(explained, ({ finding }) => fingerprintOf(finding));

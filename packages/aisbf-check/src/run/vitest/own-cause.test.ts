@@ -14,7 +14,7 @@ const at = { line: 1, column: 1, text: '' };
 const shortForms = [{ name: 'route chat-default', file: 'aisbf-check.yaml', at, keys: {}, tags: [], severity: 'error' as const }];
 const { record } = rerun({ checks: [check], cluster: { shortForms }, edits: [failing('aisbf-1', 500), failing('aisbf-3', 501)] });
 const run = assessOnItsDay(record, [check]);
-const failed = run.view.cells.filter(({ verdict }) => verdict.status === 'fail');
+const failed = run.view.cases.filter(({ result }) => result.status === 'fail');
 
 const about = (...nodes: string[]): Finding => ({
   ...(run.document.findings[0] ?? expect.unreachable()),
@@ -26,7 +26,7 @@ const about = (...nodes: string[]): Finding => ({
 function messagesWith(...findings: Finding[]) {
   const causes = new Map(failed.map(({ id }) => [id, findings]));
   const outcomes = new CaseOutcomes({ ...run, causes, document: { ...run.document, findings } }, { withAllure: false });
-  const route = failed.find(({ cell }) => cell.node === 'aisbf-3' && cell.route === 'chat-default') ?? expect.unreachable();
+  const route = failed.find(({ test }) => test.node === 'aisbf-3' && test.route === 'chat-default') ?? expect.unreachable();
   return { ofCheck: checkTest(check, outcomes, findingTests(outcomes)).outcome.message, ofRoute: outcomes.outcomeOf(route.id).message };
 }
 

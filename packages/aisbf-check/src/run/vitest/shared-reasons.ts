@@ -7,9 +7,9 @@ import { chatFields, specFailures } from '../../report/specs/spec-failures.js';
 import { targetText } from '../../report/specs/test-name.js';
 import type { OwnCause } from './own-cause.js';
 
-function isFailedChat({ verdict }: JudgedCase, { seen }: RunView): boolean {
-  const request = seen.get(verdict.evidence[0] ?? '')?.question;
-  return verdict.status === 'fail' && request?.kind === 'http' && request.chat !== undefined;
+function isFailedChat({ result }: JudgedCase, { responses }: RunView): boolean {
+  const request = responses.get(result.evidence[0] ?? '')?.question;
+  return result.status === 'fail' && request?.kind === 'http' && request.chat !== undefined;
 }
 
 const equalFailures = (view: RunView, causeOf: OwnCause): readonly (readonly JudgedCase[])[] =>
@@ -24,7 +24,7 @@ export function sharedReasons(view: RunView, causeOf: OwnCause): ReadonlyMap<Cas
     equalFailures(view, causeOf).flatMap((cases) => {
       const byReason = [...groupedBy(cases, (testCase) => reasonOf(testCase, view))];
       if (byReason.length === 1 || !cases.some((testCase) => isFailedChat(testCase, view))) return [];
-      const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ cell }) => targetText(cell)).join(', ')})`);
+      const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ test }) => targetText(test)).join(', ')})`);
       return cases.map(({ id }) => [id, lines.join('\n')] as const);
     }),
   );

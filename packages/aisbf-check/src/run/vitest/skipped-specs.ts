@@ -12,12 +12,12 @@ export function skippedSpecNotices(selected: readonly JudgedCase[], outcomes: Ca
   const { view } = outcomes.assessment;
   const skipped = selected
     .filter((testCase) => lacksPermission(testCase) || hasCode(testCase, 'skipped-by-spec'))
-    .filter(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) !== undefined)
+    .filter(({ test }) => declaredSpecNameOf(view.ctx.cluster, test) !== undefined)
     .filter((testCase) => !isResultOwed(testCase, view, outcomes.options));
   const remedyOf = (testCase: JudgedCase): string =>
     lacksPermission(testCase) ? `use ${outcomes.callThatAllows([testCase])}` : 'remove the key skip';
   return [...groupedBy(skipped, remedyOf)].map(([remedy, testCases]) => {
-    const count = new Set(testCases.map(({ cell }) => specNameOf(cell))).size;
+    const count = new Set(testCases.map(({ test }) => specNameOf(test))).size;
     return `${plural(count, 'spec')} skipped. To run ${count === 1 ? 'it' : 'them'}, ${remedy}.`;
   });
 }

@@ -23,7 +23,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
   const { filters } = plan;
-  const selected = view.cells.filter(({ cell, verdict }) => verdict.status !== 'not-applicable' && isCaseSelected(filters, cell));
+  const selected = view.cases.filter(({ test, result }) => result.status !== 'not-applicable' && isCaseSelected(filters, test));
   const isFilteredSharedRun = plan.isShared && Object.keys(filters).length > 0;
   if (isFilteredSharedRun && selected.length === 0) {
     // A check that did not run has a reason, which may explain why nothing is selected.
@@ -32,7 +32,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
     const why = ['the filters select no test', ...reasons].join('; ');
     throw new Error(`Failed to define the tests: ${why}. Please change the filters or the cluster file.`);
   }
-  const mustRunOneOf = selected.some(({ cell }) => cell.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;
+  const mustRunOneOf = selected.some(({ test }) => test.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;
   const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true, mustRunOneOf });
   const retry = createRetry(outcomes, (cases) =>
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases), cancellation: run.cancellation })),
@@ -45,9 +45,9 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   for (const notice of skippedSpecNotices(selected, outcomes)) process.stderr.write(`${notice}\n`);
   for (const notice of remarkNotices(run.result)) process.stderr.write(`${notice}\n`);
   for (const failing of nothingSentTests(outcomes)) defineFindingTest(failing, retry);
-  const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
-  for (const { id, cell } of ordered) {
-    const name = namingStyle === 'sentence' ? terminalText(readableCaseName(cell, plan.subject.cluster)) : id;
-    defineCaseTest({ id, name, tags: specOf(view.ctx.cluster, cell)?.tags, outcome: outcomes.outcomeOf(id) }, retry);
+  const ordered = sortBy(selected, [({ test }) => filters['check']?.indexOf(test.check) ?? 0]);
+  for (const { id, test } of ordered) {
+    const name = namingStyle === 'sentence' ? terminalText(readableCaseName(test, plan.subject.cluster)) : id;
+    defineCaseTest({ id, name, tags: specOf(view.ctx.cluster, test)?.tags, outcome: outcomes.outcomeOf(id) }, retry);
   }
 }

@@ -58,10 +58,10 @@ async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: st
     cluster: { ...followUp.cluster, specs },
     checks: allChecks.filter(({ id }) => id === SPECS_CHECK),
   }));
-  const { cells, seen } = view;
-  const result = cells[0]?.verdict;
+  const { cases, responses } = view;
+  const result = cases[0]?.result;
   const requestKey = result?.evidence[0];
-  const outcome = requestKey === undefined ? undefined : seen.get(requestKey)?.outcome;
+  const outcome = requestKey === undefined ? undefined : responses.get(requestKey)?.outcome;
   if (outcome !== undefined && result?.status !== 'not-evaluated') return outcome;
   const advice = result?.data['allow'] === undefined ? 'see aisbf-check explain specs' : `allow ${result.data['allow']} in clusterTests`;
   throw new Error(`Failed to send ${line} to ${node}: ${result?.reason}. Please ${advice}.`);

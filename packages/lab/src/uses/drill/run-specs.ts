@@ -15,16 +15,16 @@ export const untimed = (outcomes: Outcomes): Outcomes =>
 const chatBody = z.object({ model: z.string(), messages: z.array(z.unknown()) });
 const numberIn = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
-function chatOf({ cell, verdict }: JudgedCase, { started, observations }: RunRecord): SentChat | undefined {
-  const identity = started.cluster.identities.find(({ id }) => id === cell.identity);
-  const request = observations.find(({ question }) => question.key === verdict.evidence[0])?.question;
+function chatOf({ test, result }: JudgedCase, { started, observations }: RunRecord): SentChat | undefined {
+  const identity = started.cluster.identities.find(({ id }) => id === test.identity);
+  const request = observations.find(({ question }) => question.key === result.evidence[0])?.question;
   if (request?.kind !== 'http' || identity === undefined) return undefined;
   const body = chatBody.safeParse(request.body).data;
   return body && { path: request.path, model: body.model, identity: identity.id, tokenVariable: identity.token.name };
 }
 
 function outcomeOf(judged: JudgedCase, view: RunView): Outcome {
-  const { status, code, reason, data } = judged.verdict;
+  const { status, code, reason, data } = judged.result;
   const measured = {
     reason,
     ...omitUndefined({ httpStatus: numberIn(data.status), latencyMs: numberIn(data['latencyMs']), chat: chatOf(judged, view.record) }),
@@ -44,7 +44,7 @@ export async function runSpecs(labCluster: Cluster, specs: readonly Spec[], sign
   signal?.throwIfAborted();
   return new Map(
     specs.map((spec) => {
-      const outcomes = view.cells.filter(({ cell }) => cell.part === spec.name).map((judged) => outcomeOf(judged, view));
+      const outcomes = view.cases.filter(({ test }) => test.part === spec.name).map((judged) => outcomeOf(judged, view));
       return [spec.name, { ...worstOf(outcomes), streamed: isStreamed(spec) }];
     }),
   );

@@ -38,14 +38,14 @@ export function similarLines(setup: Setup): readonly string[] {
 }
 
 export const lostToolsLines = ({ view }: Pick<Attempt, 'view'>): readonly string[] =>
-  view?.cells.some((testCase) => lostItsTools(view, testCase))
+  view?.cases.some((testCase) => lostItsTools(view, testCase))
     ? ['the chat reaches a provider of the type ollama, to which nodes pass no tools']
     : [];
 
 /** Returns the statuses with which nodes rejected the requests of the failed tests. It is empty if any test failed in another way. */
 function rejectionStatuses({ view }: Pick<Attempt, 'view'>): readonly number[] {
-  const statuses = (view?.cells ?? [])
-    .filter(({ verdict }) => verdict.status === 'fail')
+  const statuses = (view?.cases ?? [])
+    .filter(({ result }) => result.status === 'fail')
     .map((testCase) => {
       const observation = view && decisiveObservation(view, testCase);
       const { status = 0, author } = observation === undefined ? {} : readingOf(observation);

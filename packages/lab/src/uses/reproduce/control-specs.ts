@@ -19,7 +19,7 @@ function asControl(step: Step): Step {
 /** Returns some chats that passed, without their texts and expectations. In a run of specs alone, only they can show that a fault breaks too much. */
 export function controlSpecs(view: RunView): readonly Spec[] {
   const hasPassed = ({ name }: Spec): boolean =>
-    isEqual(uniq(view.cells.filter(({ cell }) => cell.part === name).map(({ verdict }) => verdict.status)), ['pass']);
+    isEqual(uniq(view.cases.filter(({ test }) => test.part === name).map(({ result }) => result.status)), ['pass']);
   const isOneChat = (spec: Spec): boolean =>
     spec.steps.length === 1 && spec.steps[0]?.action.kind === 'chat' && modelCallsInSpecs([spec])[0]?.shouldSucceed === true;
   return (view.ctx.cluster.specs ?? [])

@@ -36,5 +36,5 @@ export const metOwnCooldown = (observations: readonly Observation[], observation
 
 export function failsOnOwnCooldown(view: RunView, testCase: JudgedCase): boolean {
   const observation = decisiveObservation(view, testCase);
-  return testCase.verdict.status === 'fail' && observation !== undefined && metOwnCooldown(view.record.observations, observation);
+  return testCase.result.status === 'fail' && observation !== undefined && metOwnCooldown(view.record.observations, observation);
 }

@@ -8,7 +8,7 @@ import { decisiveObservation, isUnsent, type JudgedCase, specFailureOf } from '.
 export interface Failure {
   readonly id: CaseId;
   readonly code: string;
-  readonly status?: JudgedCase['verdict']['status'];
+  readonly status?: JudgedCase['result']['status'];
   readonly httpStatus?: number | undefined;
   /** How the test case failed. Unrelated failures share a code, so it includes what was returned, and by whom. */
   readonly signature: string;
@@ -41,11 +41,11 @@ export interface FailureSimilarity {
 }
 
 export function failureOf(view: RunView, testCase: JudgedCase): Failure {
-  const { status, data } = testCase.verdict;
+  const { status, data } = testCase.result;
   const specFailure = specFailureOf(view, testCase);
   const decisive = decisiveObservation(view, testCase);
   const reading = decisive && readingOf(decisive);
-  const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.verdict;
+  const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.result;
   const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber];
   const behindCooldown = decisive === undefined ? [] : chatsBehindCooldown(view.record.observations, decisive);
   return {

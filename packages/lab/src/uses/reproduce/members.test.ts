@@ -78,7 +78,7 @@ describe('a node whose old files name a replaced model', () => {
 
   test('must fail the spec with --config, unlike the nodes that only met the cooldown', () => {
     const { findings } = failuresOfSpecs(run.view, planReproduction(run, { sendsAllSpecs: true }));
-    expect(findings.flatMap(({ cases }) => cases.flatMap(({ cell }) => cell.node ?? []))).toEqual(['aisbf-3']);
+    expect(findings.flatMap(({ cases }) => cases.flatMap(({ test }) => test.node ?? []))).toEqual(['aisbf-3']);
   });
 
   test("is not made to fail for ever by a provider's outage", () => {

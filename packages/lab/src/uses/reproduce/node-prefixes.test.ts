@@ -8,11 +8,11 @@ const { view } = assessOnItsDay(stored('default-response-prefix'), allChecks);
 const { nodes } = labShapeFromRun(view).spec;
 
 function nodesWith(prefixes: string) {
-  const cells = view.cells.map((one) => {
-    const foundUnder = prefixes.split(' ')[nodes.findIndex(({ id }) => id === one.cell.node)] ?? '';
-    return { ...one, verdict: { ...one.verdict, data: { foundUnder } } };
+  const cases = view.cases.map((one) => {
+    const foundUnder = prefixes.split(' ')[nodes.findIndex(({ id }) => id === one.test.node)] ?? '';
+    return { ...one, result: { ...one.result, data: { foundUnder } } };
   });
-  return withPrefixGroups({ ...view, cells }, nodes);
+  return withPrefixGroups({ ...view, cases }, nodes);
 }
 
 test.each([

@@ -6,9 +6,9 @@ import type { SpecNode } from '../../topology/spec.js';
  * Describes the wrong prefixes under which nodes cached responses: where they lie, and with a number if they differ.
  * The prefixes themselves may hold host names.
  */
-export function withPrefixGroups({ cells, ctx }: RunView, nodes: readonly SpecNode[]): readonly SpecNode[] {
-  const misplaced = cells.filter(({ verdict }) => verdict.code === 'key-elsewhere');
-  const prefixOf = new Map(misplaced.map(({ cell, verdict }) => [cell.node, verdict.data['foundUnder']]));
+export function withPrefixGroups({ cases, ctx }: RunView, nodes: readonly SpecNode[]): readonly SpecNode[] {
+  const misplaced = cases.filter(({ result }) => result.code === 'key-elsewhere');
+  const prefixOf = new Map(misplaced.map(({ test, result }) => [test.node, result.data['foundUnder']]));
   const prefixes = uniq([...prefixOf.values()]);
   const cachePrefix = ctx.cluster.redis?.cachePrefix;
   return nodes.map((node) => {

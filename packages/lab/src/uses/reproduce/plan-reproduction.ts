@@ -99,10 +99,10 @@ function recordedText(view: RunView, testCase: JudgedCase): string | undefined {
 function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }: SpecFailure): ScriptRule | undefined {
   const [call] = modelCallsInSpecs([{ ...spec, steps: step === undefined ? [] : [step] }]);
   if (call === undefined) return undefined;
-  const memberOn = ({ cell }: JudgedCase) => (cell.node === undefined ? undefined : preferredMember(lab, cell.node, call.model));
+  const memberOn = ({ test }: JudgedCase) => (test.node === undefined ? undefined : preferredMember(lab, test.node, call.model));
   const member = memberOn(testCase);
-  const passing = view.cells
-    .filter((other) => isSpecCase(other) && other.cell.part === spec.name && other.verdict.status === 'pass')
+  const passing = view.cases
+    .filter((other) => isSpecCase(other) && other.test.part === spec.name && other.result.status === 'pass')
     .flatMap((other) => memberOn(other) ?? []);
   if (member === undefined || passing.length === 0 || passing.some((other) => isEqual(other, member))) return undefined;
   return { when: { ...member, contains: promptOf(call.messages) }, text: recordedText(view, testCase) ?? 'The reply of another model.' };
@@ -114,10 +114,10 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   const allSpecs = view.ctx.cluster.specs ?? [];
   const unrunnable = allSpecs.filter((spec) => whyNotRunnable(spec) !== undefined).map(({ name }) => name);
   const recorded = recordedResults(assessment, unrunnable, sendsAllSpecs);
-  const cases = [...view.cells.filter(({ verdict }) => verdict.status === 'fail'), ...recorded.findings.flatMap((one) => one.cases)];
+  const cases = [...view.cases.filter(({ result }) => result.status === 'fail'), ...recorded.findings.flatMap((one) => one.cases)];
   const failures = cases.flatMap((testCase) => specFailureOf(view, testCase) ?? []);
   const [dropped, failedSpecs] = partition(
-    allSpecs.filter(({ name }) => cases.some((testCase) => isSpecCase(testCase) && testCase.cell.part === name)),
+    allSpecs.filter(({ name }) => cases.some((testCase) => isSpecCase(testCase) && testCase.test.part === name)),
     ({ name }) => unrunnable.includes(name),
   );
   const controls = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? controlSpecs(view) : [];
@@ -126,7 +126,7 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
     cases.some((testCase) => !isSpecCase(testCase)) || recorded.findings.some((one) => one.isMain && one.cases.length === 0);
   // A check may fail on the text of a spec that passes, as for an old response in the cache.
   const checkedSpecs = allSpecs.filter(
-    ({ name }) => !unrunnable.includes(name) && cases.some((testCase) => !isSpecCase(testCase) && testCase.verdict.data['spec'] === name),
+    ({ name }) => !unrunnable.includes(name) && cases.some((testCase) => !isSpecCase(testCase) && testCase.result.data['spec'] === name),
   );
   const wholeSpecs = union(failedSpecs, checkedSpecs);
   const specs = [...wholeSpecs, ...controls, ...(restsOnChecks ? specsForChecks(view, [...wholeSpecs, ...controls]) : [])];

@@ -30,23 +30,23 @@ export const isSteadyPattern = (pattern: Finding['pattern']): boolean =>
   [undefined, 'always', 'by-kind', 'by-size', 'slow'].includes(pattern);
 
 const withStatus = (cases: readonly JudgedCase[], status: string): readonly JudgedCase[] =>
-  cases.filter(({ verdict }) => verdict.status === status);
+  cases.filter(({ result }) => result.status === status);
 
 /** A comparison may lack a majority only because a node did not respond. So it counts only if its check has no other failure. */
 function withoutLostVotes(view: RunView, failed: readonly JudgedCase[]): readonly JudgedCase[] {
-  const lacksVote = ({ cell, verdict }: JudgedCase): boolean =>
-    verdict.code === 'differs-no-majority' &&
-    view.cells.some((other) => other.verdict.code === 'no-answer' && other.cell.check === cell.check && other.cell.part === cell.part);
-  return failed.filter((one) => !lacksVote(one) || failed.every((other) => other.cell.check !== one.cell.check || lacksVote(other)));
+  const lacksVote = ({ test, result }: JudgedCase): boolean =>
+    result.code === 'differs-no-majority' &&
+    view.cases.some((other) => other.result.code === 'no-answer' && other.test.check === test.check && other.test.part === test.part);
+  return failed.filter((one) => !lacksVote(one) || failed.every((other) => other.test.check !== one.test.check || lacksVote(other)));
 }
 
 /** Returns the specs that failed nowhere, but were held back on a node where one of these test cases had a failed chat. */
 function heldBackBy(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
-  const chats = cases.flatMap(({ verdict }) => verdict.evidence.flatMap((key) => view.seen.get(key) ?? [])).filter(isFailedChat);
-  const failedSpecs = withStatus(view.cells.filter(isSpecCase), 'fail').map(({ cell }) => cell.part);
-  return view.cells
+  const chats = cases.flatMap(({ result }) => result.evidence.flatMap((key) => view.responses.get(key) ?? [])).filter(isFailedChat);
+  const failedSpecs = withStatus(view.cases.filter(isSpecCase), 'fail').map(({ test }) => test.part);
+  return view.cases
     .filter(isUnsent)
-    .filter(({ cell }) => !failedSpecs.includes(cell.part) && chats.some(({ question }) => question.factors.node === cell.node));
+    .filter(({ test }) => !failedSpecs.includes(test.part) && chats.some(({ question }) => question.factors.node === test.node));
 }
 
 /**
@@ -59,16 +59,16 @@ export function recordedResults(
   sendsAllSpecs = false,
 ): RecordedResults {
   const isError = ({ severity, waived }: Finding): boolean => severity !== 'warning' && waived === null;
-  const failedOnNodes = withStatus(view.cells, 'fail').filter(({ cell }) => cell.entry === 'direct');
-  const passedOnNodes = withStatus(view.cells, 'pass').filter(({ cell }) => cell.entry === 'direct');
+  const failedOnNodes = withStatus(view.cases, 'fail').filter(({ test }) => test.entry === 'direct');
+  const passedOnNodes = withStatus(view.cases, 'pass').filter(({ test }) => test.entry === 'direct');
   // If a test fails on only some nodes, its result at the balancer depends on the node that was picked.
-  const dependsOnPick = ({ cell }: JudgedCase): boolean =>
-    cell.entry === 'balancer' &&
+  const dependsOnPick = ({ test }: JudgedCase): boolean =>
+    test.entry === 'balancer' &&
     [failedOnNodes, passedOnNodes].every((cases) =>
-      cases.some(({ cell: other }) => other.check === cell.check && other.route === cell.route && other.part === cell.part),
+      cases.some(({ test: other }) => other.check === test.check && other.route === test.route && other.part === test.part),
     );
   const retired = retiredMembers(view);
-  const compared = view.cells.filter((testCase) => !dependsOnPick(testCase) && !metOthersCooldown(view, retired, testCase));
+  const compared = view.cases.filter((testCase) => !dependsOnPick(testCase) && !metOthersCooldown(view, retired, testCase));
   const passed = withStatus(compared, 'pass');
   const unsent = compared.filter(isUnsent);
 
@@ -76,7 +76,7 @@ export function recordedResults(
     const isExplained = ({ id }: JudgedCase) => causes.get(id)?.some((cause) => cause.id === finding.id && cause.title === finding.title);
     const explained = compared.filter(isExplained);
     const failed = withoutLostVotes(view, withStatus(explained, 'fail'));
-    const runnable = failed.filter(({ cell }) => !unrunnable.includes(cell.part ?? ''));
+    const runnable = failed.filter(({ test }) => !unrunnable.includes(test.part ?? ''));
     // A finding may rest on inconclusive tests alone, or on a failed chat that kept specs from being sent.
     const candidates = [runnable, failed, withStatus(explained, 'unknown'), finding.specs === undefined ? [] : unsent];
     const decisive = candidates.find(({ length }) => length > 0) ?? [];
@@ -85,10 +85,10 @@ export function recordedResults(
     const sideEffects = inCooldown.length < decisive.length ? inCooldown : [];
     const heldBack = [...heldBackBy(view, explained), ...explained.filter((testCase) => isHeldBackByRetired(retired, testCase))];
     const cases = sendsAllSpecs ? uniq([...decisive, ...heldBack]) : difference(decisive, sideEffects);
-    const varies = ({ cell, verdict }: JudgedCase): boolean =>
+    const varies = ({ test, result }: JudgedCase): boolean =>
       !isSteadyPattern(finding.pattern) ||
-      verdict.flaky === true ||
-      (cell.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
+      result.flaky === true ||
+      (test.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
     const failures = cases.map((testCase) => ({
       ...failureOf(view, testCase),
       varies: varies(testCase),
@@ -97,10 +97,10 @@ export function recordedResults(
     const isMain = isError(finding) || !document.findings.some(isError);
     return { finding, kind: diagnosisKindOf(wordings, finding), isMain, cases, failures };
   });
-  const evaluated = [...passed, ...withStatus(view.cells, 'fail'), ...withStatus(view.cells, 'unknown'), ...unsent];
-  const checks = uniq(evaluated.map(({ cell }) => cell.check));
+  const evaluated = [...passed, ...withStatus(view.cases, 'fail'), ...withStatus(view.cases, 'unknown'), ...unsent];
+  const checks = uniq(evaluated.map(({ test }) => test.check));
   const failingChecks = findings.flatMap(({ finding, cases }) => [
-    ...cases.map(({ cell }) => cell.check),
+    ...cases.map(({ test }) => test.check),
     ...(checksThatShow(view, finding) ?? intersection(finding.checks, checks)),
   ]);
   return { findings, passed: new Set(passed.map(({ id }) => id)), checks, failingChecks: uniq(failingChecks) };

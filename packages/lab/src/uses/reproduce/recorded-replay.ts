@@ -40,7 +40,7 @@ export function kindOf({ question, outcome }: Observation, prompts: readonly str
 function wrongResponses(view: RunView, failed: readonly JudgedCase[]): ReadonlySet<Observation> {
   // A success is wrong only if it alone decided the result, as a model's text or a listing does.
   const decisive = failed.flatMap((testCase) => decisiveObservation(view, testCase) ?? []);
-  const evidence = failed.flatMap(({ verdict }) => verdict.evidence).flatMap((key) => view.seen.get(key) ?? []);
+  const evidence = failed.flatMap(({ result }) => result.evidence).flatMap((key) => view.responses.get(key) ?? []);
   const errors = [...decisive, ...evidence].filter((observation) => errorOf(observation) !== undefined);
   const texts = new Set(errors.map(errorOf));
   // On a healthy node, the same error is the right response, such as 403 to an invalid token. The balancer passes on any node's errors.
@@ -53,7 +53,7 @@ function wrongResponses(view: RunView, failed: readonly JudgedCase[]): ReadonlyS
 
 /** Returns how long the responses took that were late for these test cases, with the repeats that confirmed them. */
 function delays(view: RunView, late: readonly JudgedCase[]): ReadonlyMap<Observation, number> {
-  const keys = new Set(late.flatMap(({ verdict }) => verdict.evidence));
+  const keys = new Set(late.flatMap(({ result }) => result.evidence));
   const isLate = ({ question }: Observation): boolean =>
     keys.has(question.key) || (question.kind === 'http' && keys.has(question.chat?.confirms ?? ''));
   return new Map(view.record.observations.filter(isLate).map((one) => [one, Math.round(one.durationMs)]));

@@ -6,7 +6,7 @@ import { readingOf } from './recorded-response.js';
 
 export const SPECS_CHECK = 'specs';
 
-export type JudgedCase = RunView['cells'][number];
+export type JudgedCase = RunView['cases'][number];
 
 export interface SpecFailure {
   readonly testCase: JudgedCase;
@@ -16,12 +16,12 @@ export interface SpecFailure {
   readonly assertion: Assertion | undefined;
 }
 
-export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
+export const isSpecCase = ({ test }: JudgedCase): boolean => test.check === SPECS_CHECK;
 
 export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailure | undefined {
-  const { status, data } = testCase.verdict;
+  const { status, data } = testCase.result;
   if (status !== 'fail' || !isSpecCase(testCase)) return undefined;
-  const spec = ctx.cluster.specs?.find(({ name }) => name === testCase.cell.part);
+  const spec = ctx.cluster.specs?.find(({ name }) => name === testCase.test.part);
   if (spec === undefined) return undefined;
   const hasFailed = ({ at }: Assertion): boolean => at.line === data.line && at.column === data.column;
   const step = spec.steps.find(({ expect }) => expect.some(hasFailed));
@@ -31,20 +31,20 @@ export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailu
 /** Returns the test, and each of its failed repeats as a test of its own. */
 export const withFailedRepeats = (testCase: JudgedCase): readonly JudgedCase[] => [
   testCase,
-  ...(testCase.repeats ?? []).filter(({ status }) => status === 'fail').map((verdict) => ({ ...testCase, verdict })),
+  ...(testCase.repeats ?? []).filter(({ status }) => status === 'fail').map((result) => ({ ...testCase, result })),
 ];
 
 /** Whether the same request to the same place both passed and failed. */
-export const failsSometimes = ({ attempts, verdict }: JudgedCase): boolean =>
-  verdict.flaky === true || (attempts !== undefined && attempts.failed > 0 && attempts.failed < attempts.of);
+export const failsSometimes = ({ attempts, result }: JudgedCase): boolean =>
+  result.flaky === true || (attempts !== undefined && attempts.failed > 0 && attempts.failed < attempts.of);
 
 /** Whether the node delivered a completion, and the spec rejected what the model had written. */
 export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
-  testCase.verdict.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');
+  testCase.result.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');
 
 /** Whether the spec rejected a part of a response that may depend on the cluster's data. */
 export const failsOnData = ({ testCase, assertion }: SpecFailure): boolean =>
-  testCase.verdict.code === 'unmet-expectation' && ['json', 'body', 'header', 'schema'].includes(assertion?.kind ?? '');
+  testCase.result.code === 'unmet-expectation' && ['json', 'body', 'header', 'schema'].includes(assertion?.kind ?? '');
 
 const VARIABLE = /\{\{(?!\s*lbraces\s*\}\})\s*[A-Za-z_]\w*\s*\}\}/;
 
@@ -56,11 +56,11 @@ export const needsRun = ({ at: _at, ...expected }: Assertion): boolean =>
 
 export function failsOnTime(view: RunView, testCase: JudgedCase): boolean {
   const assertion = specFailureOf(view, testCase)?.assertion;
-  return testCase.verdict.code === 'too-slow' || (assertion !== undefined && hasTrait(assertion, 'time'));
+  return testCase.result.code === 'too-slow' || (assertion !== undefined && hasTrait(assertion, 'time'));
 }
 
 /** Whether a spec was held back because an earlier chat had failed. */
-export const isUnsent = (testCase: JudgedCase): boolean => isSpecCase(testCase) && testCase.verdict.data.because === 'would-trip-cooldown';
+export const isUnsent = (testCase: JudgedCase): boolean => isSpecCase(testCase) && testCase.result.data.because === 'would-trip-cooldown';
 
 export function isFailedChat(observation: Observation): boolean {
   const { question, outcome } = observation;
@@ -69,11 +69,11 @@ export function isFailedChat(observation: Observation): boolean {
 }
 
 /** Returns the response that alone decided a test case, if there is one. For an unsent spec, that is the chat that failed before it. */
-export function decisiveObservation({ record, seen }: RunView, testCase: JudgedCase): Observation | undefined {
-  const { evidence } = testCase.verdict;
-  if (!isUnsent(testCase)) return isSpecCase(testCase) || evidence.length === 1 ? seen.get(evidence[0] ?? '') : undefined;
+export function decisiveObservation({ record, responses }: RunView, testCase: JudgedCase): Observation | undefined {
+  const { evidence } = testCase.result;
+  if (!isUnsent(testCase)) return isSpecCase(testCase) || evidence.length === 1 ? responses.get(evidence[0] ?? '') : undefined;
   const failedChats = record.observations.filter(isFailedChat);
-  return failedChats.find(({ question }) => question.factors.node === testCase.cell.node) ?? failedChats[0];
+  return failedChats.find(({ question }) => question.factors.node === testCase.test.node) ?? failedChats[0];
 }
 
 /** Whether a spec failed because the node did not pass its tools on to the provider. */

@@ -6,15 +6,15 @@ export interface SpecResult {
   readonly spec: string;
   /** The target: a node's id, `balancer` or `cluster`. */
   readonly on: string;
-  readonly status: JudgedCase['verdict']['status'] | 'skipped-by-spec';
+  readonly status: JudgedCase['result']['status'] | 'skipped-by-spec';
   readonly reason: string;
 }
 
 export function specResultsOf(cases: readonly JudgedCase[]): readonly SpecResult[] {
   return cases
-    .filter(({ cell }) => cell.check === 'specs')
-    .map(({ cell, verdict: { status, code, reason } }) => {
-      const { part = '', node, entry } = cell;
+    .filter(({ test }) => test.check === 'specs')
+    .map(({ test, result: { status, code, reason } }) => {
+      const { part = '', node, entry } = test;
       return { spec: part, on: node ?? entry ?? 'cluster', status: code === 'skipped-by-spec' ? code : status, reason };
     });
 }

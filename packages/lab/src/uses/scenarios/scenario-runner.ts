@@ -31,7 +31,7 @@ type RunChecksOnLab = (specSelection?: Pick<RunChecksOptions, 'specs'>) => Promi
 /** A selection that names no spec selects all specs. */
 const ALL_SPECS = {};
 
-const specResultsOfRun = ({ view }: RunChecksResult) => specResultsOf(view.cells);
+const specResultsOfRun = ({ view }: RunChecksResult) => specResultsOf(view.cases);
 
 async function differencesWithFault(scenario: Scenario, runChecksOnLab: RunChecksOnLab): Promise<readonly string[]> {
   const run = await runChecksOnLab();

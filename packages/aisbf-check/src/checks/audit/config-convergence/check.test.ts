@@ -57,7 +57,7 @@ const refusesLogin = (node: string): Edit =>
 goesRed(configConvergence, [
   {
     fault: 'a copy of the database',
-    cell: at(C),
+    test: at(C),
     code: 'change-not-seen',
     data: { change: 'saved', withinMs: 5000, savedOn: A },
     stillGreen: others,
@@ -65,7 +65,7 @@ goesRed(configConvergence, [
   },
   {
     fault: 'a worker that the reload did not reach shows the old listing',
-    cell: at(C),
+    test: at(C),
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'reload-of-one-worker' },
@@ -74,7 +74,7 @@ goesRed(configConvergence, [
   },
   {
     fault: 'the first node saves into a copy, so it fails and the next node is used',
-    cell: at(A),
+    test: at(A),
     code: 'change-not-seen',
     data: { change: 'saved', stored: false },
     stillGreen: [at(B), at(C)],
@@ -82,7 +82,7 @@ goesRed(configConvergence, [
   },
   {
     fault: 'the first node removes from a copy, so it fails and the next node is used',
-    cell: at(A),
+    test: at(A),
     code: 'change-not-seen',
     data: { change: 'removed', stored: false },
     stillGreen: [at(B), at(C)],
@@ -91,14 +91,14 @@ goesRed(configConvergence, [
   {
     fault: 'a node keeps its cached listing despite a reload',
     record: 'node-keeps-user-config@aisbf-3',
-    cell: 'aisbf-3/probe/-/-/-',
+    test: 'aisbf-3/probe/-/-/-',
     code: 'change-not-seen',
     data: { change: 'saved' },
     stillGreen: ['aisbf-1/probe/-/-/-', 'aisbf-2/probe/-/-/-'],
   },
   {
     fault: 'a node keeps listing the removed rotation',
-    cell: at(C),
+    test: at(C),
     code: 'change-not-seen',
     data: { change: 'removed' },
     stillGreen: others,
@@ -106,7 +106,7 @@ goesRed(configConvergence, [
   },
   {
     fault: 'a node serves its old listing and could not be reloaded',
-    cell: at(C),
+    test: at(C),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'config-frozen' },
@@ -116,21 +116,21 @@ goesRed(configConvergence, [
   {
     fault: 'a node does not know the token',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'aisbf-2/probe/-/-/-',
+    test: 'aisbf-2/probe/-/-/-',
     code: 'refused',
     data: { refusal: 'unknown-token' },
     stillGreen: ['aisbf-1/probe/-/-/-', 'aisbf-3/probe/-/-/-'],
   },
   {
     fault: 'a listing with an unexpected body',
-    cell: at(C),
+    test: at(C),
     code: 'garbage',
     stillGreen: others,
     edits: listing('saved', answered(200, { data: 'none' })),
   },
   {
     fault: 'a listing returns an error',
-    cell: at(C),
+    test: at(C),
     code: 'unexpected-status',
     data: { status: 500 },
     stillGreen: others,
@@ -139,13 +139,13 @@ goesRed(configConvergence, [
   {
     fault: 'a node is down',
     record: 'node-down@aisbf-2',
-    cell: 'aisbf-2/probe/-/-/-',
+    test: 'aisbf-2/probe/-/-/-',
     code: 'no-answer',
     stillGreen: ['aisbf-1/probe/-/-/-', 'aisbf-3/probe/-/-/-'],
   },
   {
     fault: 'the first node does not save',
-    cell: at(A),
+    test: at(A),
     code: 'unexpected-status',
     data: { status: 500 },
     stillGreen: [at(B), at(C)],
@@ -153,26 +153,26 @@ goesRed(configConvergence, [
   },
   {
     fault: 'the first node returns an unexpected response to the save',
-    cell: at(A),
+    test: at(A),
     code: 'garbage',
     edits: saveGets(answered(200, '<html>')),
   },
   {
     fault: 'the first node crashes on the save',
-    cell: at(A),
+    test: at(A),
     code: 'no-answer',
     stillGreen: [at(B), at(C)],
     edits: saveGets(unanswered('reset')),
   },
   {
     fault: 'no dashboard accepts the login',
-    cell: at(C),
+    test: at(C),
     status: 'not-evaluated',
     code: 'need-missing',
     edits: [A, B, C].map(refusesLogin),
   },
-  { fault: 'MySQL down', record: 'mysql-down', cell: 'aisbf-3/probe/-/-/-', status: 'unknown', code: 'store-unreachable' },
-  { fault: 'mutates is not allowed', cell: at(C), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
+  { fault: 'MySQL down', record: 'mysql-down', test: 'aisbf-3/probe/-/-/-', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'mutates is not allowed', test: at(C), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 
 test('uses one save for all nodes, then removes it and reloads every node', () => {

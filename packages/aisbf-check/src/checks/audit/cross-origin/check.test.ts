@@ -14,17 +14,17 @@ const behindSidecar = [allowing({ node: 'aisbf-2' }, '*, *'), allowing({ balance
 goesRed(crossOrigin, [
   {
     fault: 'the balancer adds its own',
-    cell: BALANCER,
+    test: BALANCER,
     code: 'origin-doubled',
     data: { allowedOrigins: '*, https://shop.example' },
     stillGreen: [NODE],
     edits: [allowing({ balancer: true }, '*, https://shop.example')],
   },
-  { fault: "a node's proxy adds its own", cell: NODE, code: 'origin-doubled', stillGreen: ['aisbf-1/-/-/-/-'], edits: behindSidecar },
-  { fault: 'the balancer passes that on', cell: BALANCER, status: 'not-applicable', code: 'inconclusive', edits: behindSidecar },
+  { fault: "a node's proxy adds its own", test: NODE, code: 'origin-doubled', stillGreen: ['aisbf-1/-/-/-/-'], edits: behindSidecar },
+  { fault: 'the balancer passes that on', test: BALANCER, status: 'not-applicable', code: 'inconclusive', edits: behindSidecar },
   ...[unanswered('refused'), answered(200, '<html>', { headers: { 'access-control-allow-origin': '*, *' } })].map((outcome) => ({
     fault: `no root page (${outcome.kind})`,
-    cell: NODE,
+    test: NODE,
     status: 'not-applicable' as const,
     code: 'inconclusive',
     edits: [instead(http({ node: 'aisbf-2' }), outcome)],

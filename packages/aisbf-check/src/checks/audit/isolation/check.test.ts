@@ -56,7 +56,7 @@ goesRed(isolation, [
   {
     fault: 'a node returns responses to the wrong client',
     record: 'node-mixes-answers@aisbf-3',
-    cell: together('aisbf-3'),
+    test: together('aisbf-3'),
     code: 'anothers-answer',
     data: {
       identities: ['admin', 'alice', 'bob', 'ops'].map((id) => namedIn('node-mixes-answers@aisbf-3', id)),
@@ -66,7 +66,7 @@ goesRed(isolation, [
   },
   ...NODES.map((odd) => ({
     fault: 'alice gets the word of ops',
-    cell: together(odd),
+    test: together(odd),
     code: 'anothers-answer',
     data: { identities: CLIENTS, identity: 'alice', whose: 'ops', asked: odd },
     stillGreen: NODES.filter((node) => node !== odd).map(together),
@@ -74,14 +74,14 @@ goesRed(isolation, [
   })),
   {
     fault: 'a node returns the response to a prompt for another node',
-    cell: together('aisbf-3'),
+    test: together('aisbf-3'),
     code: 'anothers-answer',
     data: { asked: 'aisbf-2' },
     edits: [instead(words({ node: 'aisbf-3' }), () => wordOfOps('aisbf-2'))],
   },
   {
     fault: 'no model repeats a word: there is nothing to judge',
-    cell: together('aisbf-3'),
+    test: together('aisbf-3'),
     status: 'not-applicable',
     code: 'not-declared',
     data: { because: 'no-echo' },
@@ -89,14 +89,14 @@ goesRed(isolation, [
   },
   {
     fault: 'only one identity gets responses from a node',
-    cell: together('aisbf-3'),
+    test: together('aisbf-3'),
     status: 'not-evaluated',
     code: 'need-missing',
     data: { identities: [] },
     stillGreen: [together('aisbf-1')],
     edits: CLIENTS.slice(1).map((identity) => failing('aisbf-3', identity)),
   },
-  { fault: 'spends is not allowed', cell: together('aisbf-3'), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['mutates'] } },
+  { fault: 'spends is not allowed', test: together('aisbf-3'), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['mutates'] } },
 ]);
 
 const resultOf = ({ results }: Rerun) => results.get(`isolation/${together('aisbf-3')}`);

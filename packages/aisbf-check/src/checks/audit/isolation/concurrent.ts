@@ -71,7 +71,7 @@ function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult
     ),
   );
   // The factors (node, identity, route) describe the single chat, so they must not be copied to this test case.
-  const results = chats.map(({ verdict: { factors: _factors, ...result } }) => result);
+  const results = chats.map(({ result: { factors: _factors, ...result } }) => result);
   return results.find(isSkippedForMissingSetting);
 }
 

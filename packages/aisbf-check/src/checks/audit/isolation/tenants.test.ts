@@ -14,27 +14,27 @@ import { isolation } from './check.js';
 const record = 'same-id-two-tenants';
 /** The route of that record whose rotation has the same id as one of the user alice. */
 const ROUTE = namedIn(record, 'support-private');
-const cell = `-/-/${ROUTE}/-/tenants`;
+const testCase = `-/-/${ROUTE}/-/tenants`;
 
 goesRed(isolation, [
   {
     fault: "a user's rotation has the id of a global one, and is served from the cache",
     record,
-    cell,
+    test: testCase,
     code: 'anothers-answer',
     data: { id: 'support-private-rotation', username: namedIn(record, 'username-of-alice'), kind: 'user-rotation' },
     stillGreen: ['-/-/chat-default/-/tenants'],
   },
   {
     fault: 'such a user is not a declared identity',
-    cell: '-/-/support-private/-/tenants',
+    test: '-/-/support-private/-/tenants',
     status: 'unknown',
     code: 'inconclusive',
     data: { username: 'carol' },
     edits: [instead(sql(/UNION ALL/), returning([{ username: 'carol', kind: 'rotation' }]))],
   },
-  { fault: 'spends is not allowed', record, cell, status: 'not-evaluated', code: 'withheld', cluster: { allow: [] } },
-  { fault: 'MySQL down', record: 'mysql-down', cell: '-/-/support-private/-/tenants', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'spends is not allowed', record, test: testCase, status: 'not-evaluated', code: 'withheld', cluster: { allow: [] } },
+  { fault: 'MySQL down', record: 'mysql-down', test: '-/-/support-private/-/tenants', status: 'unknown', code: 'store-unreachable' },
 ]);
 
 /** A chat over a user's rotation, which reaches no provider as released. */
@@ -43,7 +43,7 @@ const isOfTenant = (request: ProbeRequest): boolean => request.kind === 'http' &
 test("passes if a user's route has the same id but gets no response of another user", () => {
   const error = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
   const { results } = rerun({ record: stored(record), checks: [isolation], edits: [instead(isOfTenant, error)] });
-  expect(results.get(`isolation/${cell}`)).toMatchObject({ status: 'pass', data: { meaning: 'internal-error' } });
+  expect(results.get(`isolation/${testCase}`)).toMatchObject({ status: 'pass', data: { meaning: 'internal-error' } });
 });
 
 test('sends no request to a node if no user has such a route', () => {

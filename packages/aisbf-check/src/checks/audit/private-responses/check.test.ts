@@ -25,7 +25,7 @@ goesRed(privateResponses, [
   {
     fault: 'the balancer caches responses regardless of the token',
     record: 'balancer-keeps-responses',
-    cell: kept,
+    test: kept,
     code: 'misdelivered',
     data: {
       owner: namedIn('balancer-keeps-responses', 'ops'),
@@ -37,7 +37,7 @@ goesRed(privateResponses, [
   },
   {
     fault: 'the balancer mixes up responses to requests that are sent at once',
-    cell: concurrent,
+    test: concurrent,
     code: 'misdelivered',
     stillGreen: [kept],
     edits: [
@@ -51,7 +51,7 @@ goesRed(privateResponses, [
   },
   {
     fault: 'authentication is off on one node, which serves the listings',
-    cell: kept,
+    test: kept,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
@@ -63,7 +63,7 @@ goesRed(privateResponses, [
   },
   {
     fault: 'the balancer does not respond',
-    cell: kept,
+    test: kept,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'not-accepted' },

@@ -6,7 +6,7 @@ import { type RerunOptions, rerun } from '../../../../testing/stored/rerun.js';
 import type { Outcome } from '../../../model/observation.js';
 import { requestSize } from './check.js';
 
-const cell = '-/-/-/balancer/-';
+const testCase = '-/-/-/balancer/-';
 const TOO_LARGE = answered(413, '<title>413 Request Entity Too Large</title>');
 const LIMIT = { declared: 2_000_000, accepted: 125_000, refused: 500_000, response: 'HTTP 413 413 Request Entity Too Large' };
 
@@ -21,35 +21,35 @@ function byTurn(isChosen: (nth: number) => boolean, outcome: Outcome): Edit {
 }
 
 goesRed(requestSize, [
-  { fault: 'the balancer has a lower limit', record: 'balancer-limits-request-size', cell, code: 'size-refused', data: LIMIT },
+  { fault: 'the balancer has a lower limit', record: 'balancer-limits-request-size', test: testCase, code: 'size-refused', data: LIMIT },
   {
     fault: 'the nodes have a lower limit too',
-    cell,
+    test: testCase,
     code: 'size-refused-by-nodes',
     data: { declared: 2_000_000, accepted: 125_000 },
     edits: [instead(isLarge, answered(413, 'Payload Too Large'))],
   },
   {
     fault: 'every second request fails',
-    cell,
+    test: testCase,
     ...inconclusive('intermittent'),
     edits: [byTurn((nth) => nth % 2 === 0, answered(502, '<html>Bad Gateway</html>'))],
   },
   {
     fault: 'the balancer times out before a node has read a large request',
-    cell,
+    test: testCase,
     ...inconclusive('gateway-timeout'),
     edits: [instead(isLargeAtBalancer, answered(504, '<title>504</title>'))],
   },
   {
     fault: 'the balancer rate-limits this client, but accepts a small request by chance',
-    cell,
+    test: testCase,
     ...inconclusive('rate-limited'),
     edits: [instead(isLargeAtBalancer, answered(429, '<title>429</title>'))],
   },
   {
     fault: 'the nodes rate-limit this client and close the connection of a large request',
-    cell,
+    test: testCase,
     ...inconclusive('rate-limited'),
     edits: [
       byTurn((nth) => nth > 1, answered(429, { detail: 'Rate limit exceeded' })),
@@ -58,7 +58,7 @@ goesRed(requestSize, [
   },
   {
     fault: 'the first identity is rejected, and the second finds the limit',
-    cell,
+    test: testCase,
     code: 'size-refused',
     edits: [
       instead(http({ identity: 'ops' }), answered(403, { error: 'User tokens cannot access global endpoints.' })),
@@ -68,14 +68,14 @@ goesRed(requestSize, [
   },
   {
     fault: 'the balancer does not respond',
-    cell,
+    test: testCase,
     ...inconclusive('no-node-answered'),
     edits: [instead(http({ balancer: true }), unanswered('refused'))],
   },
   {
     fault: 'no size is declared',
     record: 'balancer-limits-request-size',
-    cell,
+    test: testCase,
     status: 'not-evaluated',
     code: 'need-missing',
     data: { declare: 'entry.maxBodyBytes' },
@@ -84,11 +84,11 @@ goesRed(requestSize, [
   {
     fault: 'a proxy in front of this node has a lower limit',
     record: 'node-limits-request-size@aisbf-1',
-    cell: 'aisbf-1/-/-/-/-',
+    test: 'aisbf-1/-/-/-/-',
     code: 'size-refused',
     data: LIMIT,
   },
-  { fault: 'this node is down', record: 'node-down@aisbf-2', cell: 'aisbf-2/-/-/-/-', ...inconclusive('no-node-answered') },
+  { fault: 'this node is down', record: 'node-down@aisbf-2', test: 'aisbf-2/-/-/-/-', ...inconclusive('no-node-answered') },
 ]);
 
 test('does not repeat a request that got no response', () => {

@@ -32,7 +32,7 @@ goesRed(revocation, [
   {
     fault: 'a node caches tokens',
     record: 'node-keeps-tokens@aisbf-2',
-    cell: cellOf('aisbf-2'),
+    test: cellOf('aisbf-2'),
     code: 'change-not-seen',
     data: {
       change: 'switched-off',
@@ -48,7 +48,7 @@ goesRed(revocation, [
   },
   ...NODES.map((odd) => ({
     fault: 'a node still knows a disabled token',
-    cell: cellOf(odd),
+    test: cellOf(odd),
     code: 'change-not-seen',
     data: { change: 'switched-off' },
     stillGreen: NODES.filter((node) => node !== odd).map(cellOf),
@@ -56,7 +56,7 @@ goesRed(revocation, [
   })),
   {
     fault: 'a node forgets a disabled token but not a deleted one',
-    cell: N,
+    test: N,
     code: 'change-not-seen',
     data: { change: 'deleted' },
     stillGreen: others,
@@ -65,7 +65,7 @@ goesRed(revocation, [
   {
     fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
-    cell: cellOf('aisbf-3'),
+    test: cellOf('aisbf-3'),
     code: 'change-not-seen',
     data: { change: 'added' },
     stillGreen: others,
@@ -73,7 +73,7 @@ goesRed(revocation, [
   {
     fault: 'authentication is off',
     record: 'node-auth-off@aisbf-3',
-    cell: cellOf('aisbf-3'),
+    test: cellOf('aisbf-3'),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
@@ -82,35 +82,35 @@ goesRed(revocation, [
   {
     fault: 'a node is down',
     record: 'node-down@aisbf-2',
-    cell: cellOf('aisbf-2'),
+    test: cellOf('aisbf-2'),
     code: 'no-answer',
     data: { class: 'refused' },
     stillGreen: ['aisbf-1', 'aisbf-3'].map(cellOf),
   },
   {
     fault: 'a node goes down during the test',
-    cell: N,
+    test: N,
     code: 'no-answer',
     stillGreen: others,
     edits: missing('aisbf-3', 'switched-off', unanswered('reset')),
   },
   {
     fault: 'a node rejects the token with an unexpected message',
-    cell: N,
+    test: N,
     code: 'garbage',
     stillGreen: others,
     edits: missing('aisbf-3', 'added', answered(403, { error: 'go away' })),
   },
   {
     fault: 'a node returns an error',
-    cell: N,
+    test: N,
     code: 'unexpected-status',
     data: { status: 500 },
     edits: missing('aisbf-3', 'added', answered(500, 'Internal Server Error')),
   },
-  { fault: 'MySQL down', record: 'mysql-down', cell: cellOf('aisbf-3'), status: 'unknown', code: 'store-unreachable' },
-  { fault: 'MySQL rejects writes', record: 'mysql-read-only', cell: cellOf('aisbf-3'), status: 'unknown', code: 'query-failed' },
-  { fault: 'mutates is not allowed', cell: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
+  { fault: 'MySQL down', record: 'mysql-down', test: cellOf('aisbf-3'), status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL rejects writes', record: 'mysql-read-only', test: cellOf('aisbf-3'), status: 'unknown', code: 'query-failed' },
+  { fault: 'mutates is not allowed', test: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 
 /** Makes the INSERT of the token match no user. */

@@ -68,7 +68,7 @@ goesRed(separateProcesses, [
   ].map(
     ({ name, cluster, proven }): Red => ({
       fault: `two of three are one process, ${name}`,
-      cell: testCase(B),
+      test: testCase(B),
       code: 'one-process',
       data: { nodes: [A, B], proven },
       cluster,
@@ -78,7 +78,7 @@ goesRed(separateProcesses, [
   ),
   {
     fault: 'all three nodes are one process',
-    cell: testCase(C),
+    test: testCase(C),
     code: 'one-process',
     data: { nodes: [A, B, C], proven: true },
     edits: [showing({ orders: [0, 0, 0], counters: [0, 0, 0] })],
@@ -92,7 +92,7 @@ goesRed(separateProcesses, [
   ).map(
     ([fault, marks, green]): Red => ({
       fault: `${fault}: nobody is accused without a proof`,
-      cell: testCase(B),
+      test: testCase(B),
       status: 'not-applicable',
       code: 'not-declared',
       data: { because: 'no-process-mark' },
@@ -103,7 +103,7 @@ goesRed(separateProcesses, [
   ),
   {
     fault: 'one process behind a proxy that hides its marks',
-    cell: testCase(B),
+    test: testCase(B),
     code: 'one-process',
     data: { nodes: [A, B], proven: true },
     stillGreen: [testCase(C)],
@@ -111,7 +111,7 @@ goesRed(separateProcesses, [
   },
   {
     fault: 'one node locks a name early by itself',
-    cell: testCase(B),
+    test: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'maybe-one-process' },
@@ -120,14 +120,14 @@ goesRed(separateProcesses, [
   },
   {
     fault: 'all nodes lock a name early',
-    cell: testCase(B),
+    test: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
     edits: [showing({ ...HIDDEN, locksAfter: [5, 5, 5] })],
   },
   {
     fault: 'a node never locks a name',
-    cell: testCase(B),
+    test: testCase(B),
     status: 'not-applicable',
     code: 'not-declared',
     data: { because: 'no-login-count' },
@@ -136,7 +136,7 @@ goesRed(separateProcesses, [
   },
   {
     fault: 'several processes behind one address',
-    cell: testCase(B),
+    test: testCase(B),
     code: 'several-processes',
     data: { processes: 2 },
     cluster: readOnly,
@@ -145,7 +145,7 @@ goesRed(separateProcesses, [
   },
   {
     fault: 'several processes behind one address that hides their marks',
-    cell: testCase(B),
+    test: testCase(B),
     code: 'several-processes',
     data: { processes: 2 },
     stillGreen: [testCase(A)],
@@ -153,7 +153,7 @@ goesRed(separateProcesses, [
   },
   {
     fault: 'a node with declared workers has two addresses',
-    cell: testCase(B),
+    test: testCase(B),
     code: 'one-process',
     data: { nodes: [A, B], proven: false },
     cluster: declareWorkers(healthy().started.cluster, 2),
@@ -162,7 +162,7 @@ goesRed(separateProcesses, [
   },
   {
     fault: 'the dashboard is closed',
-    cell: testCase(B),
+    test: testCase(B),
     status: 'not-applicable',
     code: 'not-declared',
     stillGreen: [testCase(A)],

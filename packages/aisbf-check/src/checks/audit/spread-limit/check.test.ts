@@ -9,7 +9,7 @@ import { rerun } from '../../../../testing/stored/rerun.js';
 import type { Cluster, RateLimit } from '../../../cluster-file/cluster.js';
 import { spreadLimit } from './check.js';
 
-const cell = '-/-/-/-/counted';
+const testCase = '-/-/-/-/counted';
 const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
 
 const declaring = (counted: RateLimit['counted']): Partial<Cluster> => ({
@@ -34,7 +34,7 @@ goesRed(spreadLimit, [
   {
     fault: 'each node counts separately, but the limit is declared for the cluster',
     record: 'limit-counted-per-node',
-    cell,
+    test: testCase,
     code: 'limit-counted-otherwise',
     data: {
       declared: 'cluster',
@@ -48,16 +48,23 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'all nodes share one count, but the limit is declared per node',
-    cell,
+    test: testCase,
     code: 'limit-counted-otherwise',
     data: { declared: 'node', counted: 'cluster', refused: 4, of: 14 },
     cluster,
     edits: [letThrough, rejectedAfter(10)],
   },
-  { fault: 'no limit is in force', cell, code: 'limit-not-in-force', data: { counted: null, refused: 0 }, cluster, edits: [letThrough] },
+  {
+    fault: 'no limit is in force',
+    test: testCase,
+    code: 'limit-not-in-force',
+    data: { counted: null, refused: 0 },
+    cluster,
+    edits: [letThrough],
+  },
   {
     fault: 'two workers share the requests, and neither reaches the limit of a node',
-    cell,
+    test: testCase,
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'limit-of-each-worker' },
@@ -66,14 +73,14 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'workers do not excuse a limit of the whole cluster',
-    cell,
+    test: testCase,
     code: 'limit-not-in-force',
     cluster: declaring('cluster'),
     edits: [letThrough, ...twoWorkersEach()],
   },
   {
     fault: 'one node has a tighter limit',
-    cell,
+    test: testCase,
     code: 'limit-tighter',
     data: { nodes: ['aisbf-2'] },
     cluster,
@@ -81,7 +88,7 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'all nodes have a tighter limit',
-    cell,
+    test: testCase,
     code: 'limit-tighter',
     data: { nodes: NODES },
     cluster,
@@ -89,7 +96,7 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'only the first node has a tighter limit, which its share of the requests does not reach',
-    cell,
+    test: testCase,
     code: 'limit-tighter',
     data: { nodes: ['aisbf-1'] },
     cluster,
@@ -97,7 +104,7 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'the identity was used shortly before',
-    cell,
+    test: testCase,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'used-before' },
@@ -106,14 +113,14 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'a node does not respond',
-    cell,
+    test: testCase,
     code: 'no-answer',
     cluster,
     edits: [letThrough, instead(http({ node: 'aisbf-2' }), unanswered('refused'))],
   },
   {
     fault: 'the identity is rejected',
-    cell,
+    test: testCase,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'not-counted', status: 403 },
@@ -122,7 +129,7 @@ goesRed(spreadLimit, [
   },
   {
     fault: 'a 429 has another cause',
-    cell,
+    test: testCase,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'not-counted', status: 429 },
@@ -133,7 +140,7 @@ goesRed(spreadLimit, [
 
 test('passes a cluster-wide limit after one request over the limit and one more to every node', () => {
   const { results, sent } = rerun({ checks: [spreadLimit], cluster: declaring('cluster'), edits: [letThrough, rejectedAfter(10)] });
-  expect(results.get(`spread-limit/${cell}`)).toMatchObject({ status: 'pass', data: { counted: 'cluster' } });
+  expect(results.get(`spread-limit/${testCase}`)).toMatchObject({ status: 'pass', data: { counted: 'cluster' } });
   expect(sent).toHaveLength(11 + 3);
 });
 

@@ -26,20 +26,20 @@ const isLastChunk = (event: string): boolean => event.includes('"stop"');
 /** Makes these streams arrive in 5 chunks, the given milliseconds apart. */
 const apart = (where: Where, gapMs: number): Edit => patched(where, () => ({ arrivalsMs: [0, 1, 2, 3, 4].map((nth) => 20 + nth * gapMs) }));
 
-const garbage = (defect: string) => ({ cell: direct('aisbf-3'), code: 'garbage', data: { defects: [defect] } });
+const garbage = (defect: string) => ({ test: direct('aisbf-3'), code: 'garbage', data: { defects: [defect] } });
 
 goesRed(streaming, [
   {
     fault: 'the balancer buffers streams',
     record: 'balancer-buffers-streams',
-    cell: '-/ops/direct-beta/balancer/-',
+    test: '-/ops/direct-beta/balancer/-',
     code: 'buffered',
     data: { provider: 'beta', tries: 3, spreadMs: 0, elsewhereMs: 278 },
     stillGreen: ['aisbf-3/ops/direct-beta/direct/-', 'aisbf-2/ops/direct-beta/direct/-'],
   },
   {
     fault: 'the balancer buffers streams and does not name the upstream',
-    cell: BALANCER,
+    test: BALANCER,
     code: 'buffered',
     cluster: { entry: { url: 'http://balancer' } },
     edits: [apart(isStream, 50), apart(http({ balancer: true }), 0), unnamed],
@@ -47,13 +47,13 @@ goesRed(streaming, [
   {
     fault: 'one node buffers streams',
     record: 'node-buffers-streams@aisbf-2',
-    cell: 'aisbf-2/admin/direct-beta/direct/-',
+    test: 'aisbf-2/admin/direct-beta/direct/-',
     code: 'buffered',
     stillGreen: ['aisbf-1/admin/direct-beta/direct/-', '-/admin/direct-beta/balancer/-'],
   },
   {
     fault: 'streams of a node lack their last chunk and the terminator',
-    cell: direct('aisbf-3'),
+    test: direct('aisbf-3'),
     code: 'garbage',
     stillGreen: [direct('aisbf-1')],
     edits: withEvents((events) => events.slice(0, -1).filter((event) => !isLastChunk(event))),
@@ -70,20 +70,20 @@ goesRed(streaming, [
   },
   {
     fault: 'a node returns a web page for streams only',
-    cell: direct('aisbf-3'),
+    test: direct('aisbf-3'),
     code: 'garbage',
     stillGreen: [direct('aisbf-1')],
     edits: [instead(streamsOf('aisbf-3'), answered(200, '<html>'))],
   },
   {
     fault: 'streams break off through one node, chats do not',
-    cell: direct('aisbf-3'),
+    test: direct('aisbf-3'),
     code: 'no-answer',
     edits: [instead(streamsOf('aisbf-3'), unanswered('refused'))],
   },
   {
     fault: 'direct streams also arrive all at once',
-    cell: BALANCER,
+    test: BALANCER,
     status: 'not-applicable',
     code: 'not-declared',
     data: { because: 'one-piece' },
@@ -93,14 +93,14 @@ goesRed(streaming, [
   {
     fault: 'a node does not respond',
     record: 'node-down@aisbf-2',
-    cell: 'aisbf-2/admin/direct-beta/direct/-',
+    test: 'aisbf-2/admin/direct-beta/direct/-',
     status: 'not-evaluated',
     code: 'need-missing',
     stillGreen: ['aisbf-1/admin/direct-beta/direct/-'],
   },
   {
     fault: 'a stream would put the provider into cooldown on this release',
-    cell: 'aisbf-1/ops/direct-alpha/direct/-',
+    test: 'aisbf-1/ops/direct-alpha/direct/-',
     status: 'not-applicable',
     code: 'not-declared',
   },

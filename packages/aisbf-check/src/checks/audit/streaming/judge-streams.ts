@@ -97,7 +97,7 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
     const nodesWithCompletedStream = yield* longestSpreadByNode(ctx, chat);
     if (nodesWithCompletedStream.size === probedNodes(ctx.cluster).length) return result;
   }
-  const routeMatrixResult = (yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase))).verdict;
+  const routeMatrixResult = (yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase))).result;
   if (isSkippedForMissingSetting(routeMatrixResult)) return routeMatrixResult;
   return needMissing('a stream that completes', result.reason, result.evidence, { chat: result.code });
 }

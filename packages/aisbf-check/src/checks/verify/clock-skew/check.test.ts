@@ -48,7 +48,7 @@ const storesDown = instead(({ kind }) => kind !== 'http', unanswered('store-refu
 goesRed(clockSkew, [
   {
     fault: 'a node is ten seconds ahead',
-    cell: 'aisbf-3/-/-/-/-',
+    test: 'aisbf-3/-/-/-/-',
     code: 'clock-skewed',
     data: { against: ['aisbf-1', 'aisbf-2', 'redis', 'mysql'], tie: false },
     stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/redis', '-/-/-/-/mysql'],
@@ -56,21 +56,21 @@ goesRed(clockSkew, [
   },
   {
     fault: 'a node is ten seconds behind',
-    cell: 'aisbf-1/-/-/-/-',
+    test: 'aisbf-1/-/-/-/-',
     code: 'clock-skewed',
     stillGreen: ['aisbf-2/-/-/-/-'],
     edits: [clocks({ 'aisbf-1': ahead(-10_000) })],
   },
   {
     fault: 'Redis is a minute ahead',
-    cell: '-/-/-/-/redis',
+    test: '-/-/-/-/redis',
     code: 'clock-skewed',
     stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/mysql'],
     edits: [clocks({ redis: ahead(60_000) })],
   },
   {
     fault: 'of two clocks one is wrong',
-    cell: 'aisbf-1/-/-/-/-',
+    test: 'aisbf-1/-/-/-/-',
     code: 'clock-skewed',
     data: { against: ['aisbf-2'], tie: true },
     cluster: twoNodes,
@@ -78,14 +78,14 @@ goesRed(clockSkew, [
   },
   {
     fault: 'a blocked node is 10 s ahead of clocks that are certain',
-    cell: 'aisbf-3/-/-/-/-',
+    test: 'aisbf-3/-/-/-/-',
     code: 'clock-skewed',
     stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/redis'],
     edits: [clocks({ 'aisbf-3': stuckAt(10_000) })],
   },
   {
     fault: 'a node keeps sending a Date that is 50 s old',
-    cell: 'aisbf-1/-/-/-/-',
+    test: 'aisbf-1/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'time-may-be-old' },
@@ -94,7 +94,7 @@ goesRed(clockSkew, [
   },
   {
     fault: 'every node keeps sending a different stale Date',
-    cell: '-/-/-/-/redis',
+    test: '-/-/-/-/redis',
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'time-may-be-old', against: ['aisbf-1', 'aisbf-2', 'aisbf-3'] },
@@ -102,7 +102,7 @@ goesRed(clockSkew, [
   },
   {
     fault: 'a node sends no Date',
-    cell: 'aisbf-2/-/-/-/-',
+    test: 'aisbf-2/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'no-time' },
@@ -111,7 +111,7 @@ goesRed(clockSkew, [
   },
   {
     fault: 'a proxy page in front of a node has its own Date',
-    cell: 'aisbf-2/-/-/-/-',
+    test: 'aisbf-2/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
     stillGreen: ['aisbf-1/-/-/-/-'],
@@ -119,7 +119,7 @@ goesRed(clockSkew, [
   },
   {
     fault: 'a node does not respond',
-    cell: 'aisbf-2/-/-/-/-',
+    test: 'aisbf-2/-/-/-/-',
     code: 'no-answer',
     stillGreen: ['aisbf-1/-/-/-/-'],
     edits: [instead(http({ node: 'aisbf-2' }), unanswered('refused'))],
@@ -127,7 +127,7 @@ goesRed(clockSkew, [
   {
     fault: 'Redis does not respond',
     record: 'redis-down',
-    cell: '-/-/-/-/redis',
+    test: '-/-/-/-/redis',
     status: 'unknown',
     code: 'store-unreachable',
     stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/mysql'],
@@ -175,15 +175,15 @@ test('does not fail a blocked server that reports a stale time until its next ti
 });
 
 test('reports no skew if the local clock was adjusted during the readings', () => {
-  const { ctx, seen } = rerun({ checks: [clockSkew], edits: [clocks({ redis: ahead(60_000) })] });
+  const { ctx, responses } = rerun({ checks: [clockSkew], edits: [clocks({ redis: ahead(60_000) })] });
   const redis = { check: 'clock-skew', part: 'redis' };
-  expect(judged(clockSkew, redis, { ...ctx }, seen)).toMatchObject({ status: 'fail', code: 'clock-skewed' });
-  const first = [...seen.all()].find(({ question }) => question.kind === 'redis');
+  expect(judged(clockSkew, redis, { ...ctx }, responses)).toMatchObject({ status: 'fail', code: 'clock-skewed' });
+  const first = [...responses.all()].find(({ question }) => question.kind === 'redis');
   if (first === undefined) throw new Error('nothing was seen');
   const earlier = new Date(Date.parse(first.at) - 60_000).toISOString();
   const set: Responses = {
-    get: (key) => (key === first.question.key ? { ...first, at: earlier } : seen.get(key)),
-    all: () => seen.all(),
+    get: (key) => (key === first.question.key ? { ...first, at: earlier } : responses.get(key)),
+    all: () => responses.all(),
   };
   expect(judged(clockSkew, redis, { ...ctx }, set)).toMatchObject({ status: 'unknown', data: { because: 'own-clock-set', setMs: 60_000 } });
 });

@@ -9,25 +9,25 @@ const item = (change: object): Partial<Cluster> => ({
   consistency: [{ id: 'mine', request: 'GET /version', as: 'ops', project: 'version', expect: 'agree', ...change }],
 });
 
-const cell = 'aisbf-1/-/-/-/mine';
+const test = 'aisbf-1/-/-/-/mine';
 
 goesRed(consistency, [
   {
     fault: 'own item',
-    cell: 'aisbf-3/-/-/-/mine',
+    test: 'aisbf-3/-/-/-/mine',
     code: 'differs',
     cluster: item({}),
-    stillGreen: [cell],
+    stillGreen: [test],
     edits: [instead(http({ node: 'aisbf-3', path: '/version' }), answered(200, { version: 'x' }))],
   },
-  { fault: 'own item, other value', cell, code: 'not-as-declared', cluster: item({ expect: 'equal', value: '1.0' }) },
+  { fault: 'own item, other value', test, code: 'not-as-declared', cluster: item({ expect: 'equal', value: '1.0' }) },
   {
     fault: 'own item, other rows',
-    cell,
+    test,
     code: 'not-as-declared',
     cluster: item({ expect: 'rows', sql: 'SELECT name FROM x' }),
     edits: [instead(sql(/FROM x$/), returning([{ name: 'x' }]))],
   },
-  { fault: 'own item, nothing there', cell, code: 'empty', cluster: item({ project: 'nothing' }) },
-  { fault: 'own item, no projection', cell, code: 'empty', cluster: item({ project: 'sort(version)' }) },
+  { fault: 'own item, nothing there', test, code: 'empty', cluster: item({ project: 'nothing' }) },
+  { fault: 'own item, no projection', test, code: 'empty', cluster: item({ project: 'sort(version)' }) },
 ]);

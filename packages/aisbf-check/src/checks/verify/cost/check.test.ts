@@ -17,7 +17,7 @@ goesRed(cost, [
   }),
   {
     fault: 'a response without token usage',
-    cell: DIRECT,
+    test: DIRECT,
     status: 'not-evaluated',
     code: 'inconclusive',
     data: { because: 'no-usage' },

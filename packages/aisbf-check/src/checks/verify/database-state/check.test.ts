@@ -33,14 +33,14 @@ const resultOf = (part: string, options: RerunOptions) => rerun(options).results
 goesRed(databaseState, [
   {
     fault: 'MySQL refuses one statement at its connection limit',
-    cell: '-/-/-/-/connections',
+    test: '-/-/-/-/connections',
     code: 'connection-limit',
     data: { message: 'its own words', setting: 'mysql.url' },
     edits: [instead(sql(/^SELECT t\.id/), refused('store-connection-limit'))],
   },
   {
     fault: 'MySQL refused only other clients during the run',
-    cell: '-/-/-/-/connections',
+    test: '-/-/-/-/connections',
     code: 'connection-limit',
     data: { refused: 4 },
     stillGreen: ['-/-/-/-/locks', '-/-/-/-/writable', '-/-/-/-/speed'],
@@ -49,7 +49,7 @@ goesRed(databaseState, [
   {
     fault: 'a table is locked',
     record: 'mysql-table-locked@users',
-    cell: '-/-/-/-/locks',
+    test: '-/-/-/-/locks',
     code: 'table-locked',
     data: {
       tables: ['users'],
@@ -58,10 +58,10 @@ goesRed(databaseState, [
     },
     stillGreen: ['-/-/-/-/connections'],
   },
-  { fault: 'MySQL does not respond', record: 'mysql-down', cell: '-/-/-/-/locks', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL does not respond', record: 'mysql-down', test: '-/-/-/-/locks', status: 'unknown', code: 'store-unreachable' },
   {
     fault: 'MySQL is read-only and no write was attempted',
-    cell: '-/-/-/-/writable',
+    test: '-/-/-/-/writable',
     status: 'not-evaluated',
     code: 'withheld',
     cluster: { allow: [] },

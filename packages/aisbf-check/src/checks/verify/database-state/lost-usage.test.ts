@@ -15,8 +15,8 @@ function resultWith(added: number) {
     kind: 'answered',
     answer: { kind: 'sql', rows: [{ n }] },
   });
-  const { results, sent, seen } = rerun({ record, edits: [last] });
-  expect(sent.filter(({ key }) => sqlCountOf(seen.get(key)?.outcome) === n).length).toBeGreaterThan(0);
+  const { results, sent, responses } = rerun({ record, edits: [last] });
+  expect(sent.filter(({ key }) => sqlCountOf(responses.get(key)?.outcome) === n).length).toBeGreaterThan(0);
   return results.get('database-state/-/-/-/-/writable');
 }
 

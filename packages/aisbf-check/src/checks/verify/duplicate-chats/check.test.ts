@@ -51,13 +51,13 @@ goesRed(duplicateChats, [
   {
     fault: 'the balancer sends each chat to two nodes',
     record: 'balancer-repeats-chats',
-    cell: '-/alice/alice-own/balancer/-',
+    test: '-/alice/alice-own/balancer/-',
     code: 'executed-twice',
     data: { rows: [2, 2, 2], rowsDirect: 1, provider: 'alice-home' },
   },
   {
     fault: 'others use the same token',
-    cell: own,
+    test: own,
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'others-used-the-token' },
@@ -65,7 +65,7 @@ goesRed(duplicateChats, [
   },
   {
     fault: 'the chat fails',
-    cell: own,
+    test: own,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'no-completion' },
@@ -73,7 +73,7 @@ goesRed(duplicateChats, [
   },
   {
     fault: 'a repeat is served from the response cache',
-    cell: own,
+    test: own,
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'served-from-cache', cachedMs: 700 },
@@ -81,7 +81,7 @@ goesRed(duplicateChats, [
   },
   {
     fault: 'one repeat came before the response was cached, and one after',
-    cell: own,
+    test: own,
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'served-from-cache', rows: [2, 1] },
@@ -89,7 +89,7 @@ goesRed(duplicateChats, [
   },
   {
     fault: 'MySQL is unreachable from here',
-    cell: own,
+    test: own,
     status: 'unknown',
     code: 'store-unreachable',
     edits: [instead(sql(), unanswered('store-refused')), instead(isBracket, unanswered('store-refused'))],
@@ -106,17 +106,17 @@ test("counts the route's own chat and sends no extra completion", () => {
   const chatsOf = (...checks: readonly Check[]): ReadonlySet<string> => {
     // A response that was cached early by chance would cost a second chat.
     const notCached = rewritten(isBracket, (response) => (response.kind === 'bracket' ? { ...response, meanwhile: [] } : undefined));
-    const { results, seen } = rerun({ checks, edits: [notCached] });
+    const { results, responses } = rerun({ checks, edits: [notCached] });
     expect([...results.values()].every(({ status }) => status === 'pass')).toBe(true);
-    return new Set([...seen.all()].flatMap(({ question }) => (question.kind === 'http' && question.chat ? question.key : [])));
+    return new Set([...responses.all()].flatMap(({ question }) => (question.kind === 'http' && question.chat ? question.key : [])));
   };
   expect(chatsOf(routeMatrix, duplicateChats)).toEqual(chatsOf(routeMatrix));
 });
 
 test('evaluates a record like the live run, whichever check requested the chat first', () => {
-  const { ctx, seen } = rerun({ record: stored('balancer-repeats-chats'), checks: [routeMatrix, duplicateChats] });
+  const { ctx, responses } = rerun({ record: stored('balancer-repeats-chats'), checks: [routeMatrix, duplicateChats] });
   const again = { ...ctx };
-  for (const testCase of routeMatrix.cells(again)) judged(routeMatrix, testCase, again, seen);
-  const results = duplicateChats.cells(again).map((testCase) => judged(duplicateChats, testCase, again, seen));
+  for (const testCase of routeMatrix.cells(again)) judged(routeMatrix, testCase, again, responses);
+  const results = duplicateChats.cells(again).map((testCase) => judged(duplicateChats, testCase, again, responses));
   expect(results.map(({ code }) => code)).toContain('executed-twice');
 });

@@ -30,15 +30,15 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   const routeAndChat = routeAndChatOf(ctx, testCase);
   if (routeAndChat === undefined) return needMissing('a route', 'there is no such route');
   const keyOf = yield* responseKeys(ctx, routeAndChat.chat);
-  const { verdict, sent } = yield* withRowsCounted(routeAndChat.chat, keyOf(), judgeRouteChat(ctx, testCase));
-  if (sent === undefined) return verdict;
+  const { result, sent } = yield* withRowsCounted(routeAndChat.chat, keyOf(), judgeRouteChat(ctx, testCase));
+  if (sent === undefined) return result;
   const { question } = sent;
   const ms = Math.round(sent.observation.durationMs);
   // `withRowsCounted` has already sent this request. Building it again only looks up its outcome, and sends nothing.
   const countingRequest = rowCountingBracket(routeAndChat.chat, question, extraRowWaitMs(ms));
   const evidence = [question.key, countingRequest.key];
-  if (verdict.status !== 'pass')
-    return unknown('inconclusive', `the chat did not complete: ${verdict.reason}`, evidence, { because: 'no-completion' });
+  if (result.status !== 'pass')
+    return unknown('inconclusive', `the chat did not complete: ${result.reason}`, evidence, { because: 'no-completion' });
   const rows = yield* newUsageRows(countingRequest);
   if (rows === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence);
   const firstChat = { ...routeAndChat.chat, keyOf, ms, evidence };

@@ -28,7 +28,7 @@ goesRed(latency, [
   ...limitReds({ code: 'too-slow', measured: quick, tight: { maxLatencyMs: 1 }, wide: { maxLatencyMs: 900 }, data: { ms: 5, max: 1 } }),
   {
     fault: 'a response and its confirmation exceed the limit',
-    cell: DIRECT,
+    test: DIRECT,
     code: 'too-slow',
     data: { ms: 950, againMs: 901, max: 900 },
     stillGreen: ['aisbf-1/ops/direct-alpha/direct/-'],
@@ -37,7 +37,7 @@ goesRed(latency, [
   },
   {
     fault: 'a response exceeds the limit and has no confirmation',
-    cell: DIRECT,
+    test: DIRECT,
     code: 'too-slow',
     data: { ms: 950, max: 900 },
     cluster,

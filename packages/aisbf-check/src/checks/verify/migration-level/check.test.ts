@@ -15,21 +15,21 @@ goesRed(migrationLevel, [
   {
     fault: 'a column is missing',
     record: 'migration-behind',
-    cell: '-/-/-/-/provider_manual_disabled',
+    test: '-/-/-/-/provider_manual_disabled',
     code: 'schema-incomplete',
     data: { table: 'provider_manual_disabled', missing: { provider_manual_disabled: ['user_id'] } },
     stillGreen: ['-/-/-/-/user_api_tokens'],
   },
   {
     fault: 'a table is missing',
-    cell: '-/-/-/-/user_rotations',
+    test: '-/-/-/-/user_rotations',
     code: 'schema-incomplete',
     stillGreen: ['-/-/-/-/users'],
     edits: [keepingRows(COLUMNS, ({ t }) => t !== 'user_rotations'), instead(CONTROL, unknownColumn)],
   },
   {
     fault: 'a table that the account may not read',
-    cell: '-/-/-/-/users',
+    test: '-/-/-/-/users',
     status: 'unknown',
     code: 'store-access',
     stillGreen: ['-/-/-/-/user_api_tokens'],
@@ -37,12 +37,12 @@ goesRed(migrationLevel, [
   },
   {
     fault: 'the server refuses to say whether a column is missing',
-    cell: '-/-/-/-/users',
+    test: '-/-/-/-/users',
     status: 'unknown',
     code: 'query-failed',
     edits: [tierNotShown, instead(CONTROL, refusedStatement)],
   },
-  { fault: 'MySQL does not respond', record: 'mysql-down', cell: '-/-/-/-/users', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL does not respond', record: 'mysql-down', test: '-/-/-/-/users', status: 'unknown', code: 'store-unreachable' },
 ]);
 
 test('gives different schemas different fingerprints, and reads the schema once', () => {

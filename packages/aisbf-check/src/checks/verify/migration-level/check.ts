@@ -31,7 +31,7 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
   const presentColumns = new Set(rows.map((row) => String(row['c']).toLowerCase()));
   const schemaGaps = yield* missingColumns(ctx);
   const unreadable = schemaGaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
-  if (unreadable !== undefined) return unreadable.verdict;
+  if (unreadable !== undefined) return unreadable.result;
   const missing = schemaGaps?.columns[table] ?? [];
   const fingerprint = digest([...presentColumns].toSorted());
   const { release, requiredColumns } = ctx.contract;

@@ -44,7 +44,7 @@ export interface MissingColumns {
   /** The columns that do not exist, by table. */
   readonly columns: Readonly<Record<string, readonly string[]>>;
   /** The tables that the account may not read, each with the test result that says so. */
-  readonly hidden: readonly { readonly table: string; readonly verdict: ProbeResult }[];
+  readonly hidden: readonly { readonly table: string; readonly result: ProbeResult }[];
 }
 
 /**
@@ -72,6 +72,6 @@ export const missingColumns = oncePerRun(function* (ctx): Judging<MissingColumns
   const denied = failedSelects.filter(({ isMissing }) => !isMissing);
   return {
     columns: Object.fromEntries(missing.map(({ table, columns }) => [table, columns])),
-    hidden: denied.map(({ table, failure }) => ({ table, verdict: failure })),
+    hidden: denied.map(({ table, failure }) => ({ table, result: failure })),
   };
 });

@@ -6,20 +6,20 @@ import { nodeModels } from './check.js';
 goesRed(nodeModels, [
   {
     fault: 'nothing listed',
-    cell: 'aisbf-3/-/-/-/models',
+    test: 'aisbf-3/-/-/-/models',
     code: 'empty',
     edits: [instead(http({ node: 'aisbf-3', path: /\/models$/ }), answered(200, { object: 'list', data: [] }))],
   },
   {
     fault: 'token refused on one node',
     record: 'node-lacks-global-token@aisbf-1',
-    cell: 'aisbf-1/-/-/-/models-global',
+    test: 'aisbf-1/-/-/-/models-global',
     code: 'refused',
     stillGreen: ['aisbf-1/-/-/-/models'],
   },
   {
     fault: 'token refused everywhere',
-    cell: 'aisbf-3/-/-/-/models-global',
+    test: 'aisbf-3/-/-/-/models-global',
     status: 'not-evaluated',
     code: 'need-missing',
     edits: [instead(http({ identity: 'ops' }), answered(403, { error: 'Invalid authentication token' }))],

@@ -29,7 +29,7 @@ const notWhereExpected = rewritten(
 goesRed(prefixIsolation, [
   {
     fault: 'declared overlap',
-    cell: '-/-/-/-/declared',
+    test: '-/-/-/-/declared',
     code: 'prefixes-overlap',
     data: { environment: 'staging', ours: 'aisbf:prod:', theirs: 'aisbf:prod:x:' },
     cluster: { neighbours: [{ name: 'staging', cachePrefix: 'aisbf:prod:x:' }] },
@@ -37,13 +37,13 @@ goesRed(prefixIsolation, [
   {
     fault: 'shared prefix',
     record: 'shared-prefix@staging',
-    cell: STAGING,
+    test: STAGING,
     code: 'writes-into-ours',
     data: { environment: 'staging', prefix: 'aisbf:prod:response:' },
   },
   {
     fault: 'a neighbour writes under an undeclared prefix',
-    cell: STAGING,
+    test: STAGING,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'elsewhere', foundUnder: ['third:'] },
@@ -51,7 +51,7 @@ goesRed(prefixIsolation, [
   },
   {
     fault: 'neighbour down',
-    cell: STAGING,
+    test: STAGING,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'neighbour' },
@@ -59,14 +59,14 @@ goesRed(prefixIsolation, [
   },
   {
     fault: 'keys under an undeclared prefix',
-    cell: STRAYS,
+    test: STRAYS,
     code: 'stray-keys',
     data: { prefixes: { 'old:aisbf:': 2 }, isDefault: false },
     edits: [instead(redis('count-by-prefix'), told({ counts: { 'aisbf:prod:': 5, 'old:aisbf:': 2 }, others: 1 }))],
   },
   {
     fault: 'more keys of another application than are counted',
-    cell: STRAYS,
+    test: STRAYS,
     status: 'not-evaluated',
     code: 'need-missing',
     data: { because: 'sweep-truncated', declare: 'limits.maxScannedKeys' },
@@ -75,14 +75,14 @@ goesRed(prefixIsolation, [
   {
     fault: 'strays under the default, written by our chats',
     record: 'default-response-prefix',
-    cell: STRAYS,
+    test: STRAYS,
     code: 'stray-keys',
     data: { isDefault: true, default: 'aisbf:response:' },
   },
   {
     fault: 'another environment below the first segment',
     record: 'healthy-other-env-keys',
-    cell: STRAYS,
+    test: STRAYS,
     code: 'stray-keys',
     data: { isDefault: false },
   },
@@ -104,7 +104,7 @@ test.each<[string, Where]>([
   ['its keys', redis('scan')],
 ])('a neighbour under our prefix does not pass if Redis hides %s', (_, where) => {
   const { view } = diagnosedWith({ record: 't03-staging-starts-cooldown', edits: [instead(where, unanswered('store-denied'))] });
-  expect(view.cells.find(({ id }) => id === `prefix-isolation/${STAGING}`)?.verdict).toMatchObject({
+  expect(view.cases.find(({ id }) => id === `prefix-isolation/${STAGING}`)?.result).toMatchObject({
     status: 'not-evaluated',
     data: { state: 'unknown' },
   });

@@ -32,7 +32,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   *judge(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route requires a chat');
     const specChat = yield* specChatFor(ctx, testCase);
-    const { verdict, sent } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
-    return yield* withRouteMemberTests(ctx, testCase, { result: verdict, chat: sent?.question }, (chatResult) => chatResult);
+    const { result, sent } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
+    return yield* withRouteMemberTests(ctx, testCase, { result, chat: sent?.question }, (chatResult) => chatResult);
   },
 });

@@ -11,7 +11,7 @@ goesRed(sameInventory, [
   {
     fault: 'lacks a rotation',
     record: 'node-lacks-rotation@aisbf-3',
-    cell: 'aisbf-3/-/-/-/rotations',
+    test: 'aisbf-3/-/-/-/rotations',
     code: 'differs',
     data: {
       majorityNodes: ['aisbf-1', 'aisbf-2'].map((node) => namedIn('node-lacks-rotation@aisbf-3', node)),
@@ -23,20 +23,20 @@ goesRed(sameInventory, [
   {
     fault: 'other upstream',
     record: 'node-other-upstream@aisbf-3',
-    cell: 'aisbf-3/-/-/-/providers',
+    test: 'aisbf-3/-/-/-/providers',
     code: 'differs',
     data: { diff: ['~ alpha.endpoint: "http://alpha.internal" -> "http://gamma.internal"'] },
   },
   ...['aisbf-1', 'aisbf-2'].map((node) => ({
     fault: 'two nodes differ',
-    cell: `${node}/-/-/-/version`,
+    test: `${node}/-/-/-/version`,
     code: 'differs-no-majority',
     cluster: twoNodes,
     edits: [instead(http({ node: 'aisbf-2', path: '/version' }), answered(200, { version: '0.99.92' }))],
   })),
   {
     fault: 'no other node responds',
-    cell: 'aisbf-1/-/-/-/version',
+    test: 'aisbf-1/-/-/-/version',
     status: 'unknown',
     code: 'inconclusive',
     cluster: twoNodes,
@@ -45,7 +45,7 @@ goesRed(sameInventory, [
   {
     fault: 'down',
     record: 'node-down@aisbf-2',
-    cell: 'aisbf-2/-/-/-/rotations',
+    test: 'aisbf-2/-/-/-/rotations',
     code: 'no-answer',
     stillGreen: ['aisbf-1/-/-/-/rotations'],
   },

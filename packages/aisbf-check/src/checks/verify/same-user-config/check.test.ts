@@ -16,7 +16,7 @@ const lacksProvider = (node: string): Edit => instead(listing(node, 'providers')
 goesRed(sameUserConfig, [
   {
     fault: 'a provider was saved after the node cached the configuration',
-    cell: cell('aisbf-2', 'providers'),
+    test: cell('aisbf-2', 'providers'),
     code: 'not-as-declared',
     data: { diff: ['- "probe-home"'] },
     stillGreen: [cell('aisbf-1', 'providers'), cell('aisbf-2', 'rotations'), cell('aisbf-2', 'models')],
@@ -24,7 +24,7 @@ goesRed(sameUserConfig, [
   },
   {
     fault: 'a rotation was deleted after the node cached the configuration',
-    cell: cell('aisbf-2', 'models'),
+    test: cell('aisbf-2', 'models'),
     code: 'differs',
     stillGreen: [cell('aisbf-1', 'models')],
     edits: [
@@ -33,26 +33,26 @@ goesRed(sameUserConfig, [
   },
   {
     fault: 'all nodes agree but differ from the database',
-    cell: cell('aisbf-1', 'autoselects'),
+    test: cell('aisbf-1', 'autoselects'),
     code: 'not-as-declared',
     edits: [instead(http({ path: '/api/u/probe/autoselects' }), answered(200, { autoselects: { old: { name: 'old' } } }))],
   },
   {
     fault: 'token unknown',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'aisbf-2/probe/-/-/providers',
+    test: 'aisbf-2/probe/-/-/providers',
     code: 'refused',
     data: { refusal: 'unknown-token' },
   },
   {
     fault: 'a web page instead of JSON',
-    cell: cell('aisbf-3', 'rotations'),
+    test: cell('aisbf-3', 'rotations'),
     code: 'garbage',
     edits: [instead(listing('aisbf-3', 'rotations'), answered(200, '<html>'))],
   },
   {
     fault: 'MySQL unreachable from here',
-    cell: cell('aisbf-1', 'providers'),
+    test: cell('aisbf-1', 'providers'),
     status: 'unknown',
     code: 'store-unreachable',
     edits: [instead(sql(), unanswered('store-refused'))],

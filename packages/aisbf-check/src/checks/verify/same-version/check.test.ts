@@ -7,7 +7,7 @@ import { contextOf, type RerunOptions, rerun } from '../../../../testing/stored/
 import { healthyWithout } from '../../../../testing/stored/undeclared.js';
 import { sameVersion } from './check.js';
 
-const cell = 'aisbf-2/-/-/-/version';
+const testCase = 'aisbf-2/-/-/-/version';
 const { nodes, identities } = healthy().started.cluster;
 const version = (node: string): Where => http({ node, path: '/version' });
 
@@ -15,16 +15,21 @@ goesRed(sameVersion, [
   {
     fault: 'another release than declared',
     record: 'node-other-version@aisbf-3',
-    cell: 'aisbf-3/-/-/-/version',
+    test: 'aisbf-3/-/-/-/version',
     code: 'not-as-declared',
     data: { value: '0.99.84', declared: '0.99.87' },
     stillGreen: ['aisbf-1/-/-/-/version'],
   },
-  { fault: 'all nodes agree but differ from the declared release', cell, code: 'not-as-declared', cluster: { release: '0.99.1' } },
-  { fault: 'a web page instead of JSON', cell, code: 'garbage', edits: [instead(version('aisbf-2'), answered(200, '<html>'))] },
+  {
+    fault: 'all nodes agree but differ from the declared release',
+    test: testCase,
+    code: 'not-as-declared',
+    cluster: { release: '0.99.1' },
+  },
+  { fault: 'a web page instead of JSON', test: testCase, code: 'garbage', edits: [instead(version('aisbf-2'), answered(200, '<html>'))] },
   {
     fault: 'no token',
-    cell,
+    test: testCase,
     status: 'not-evaluated',
     code: 'need-missing',
     cluster: { identities: identities.filter(({ kind }) => kind === 'user') },
@@ -40,8 +45,8 @@ describe('where no release is declared', () => {
     ['one of two nodes', 2, 'differs-no-majority', 'differs-no-majority'],
   ])('%s has another release', (_, count, code, ofOther) => {
     const results = resultsOf({ cluster: { nodes: nodes.slice(0, count) }, edits: newer });
-    expect(results.get(`same-version/${cell}`)).toMatchObject({ status: 'fail', code });
-    expect(results.get(`same-version/${cell}`)?.evidence.length).toBeGreaterThan(0);
+    expect(results.get(`same-version/${testCase}`)).toMatchObject({ status: 'fail', code });
+    expect(results.get(`same-version/${testCase}`)?.evidence.length).toBeGreaterThan(0);
     expect(results.get('same-version/aisbf-1/-/-/-/version')?.code).toBe(ofOther);
   });
 
@@ -50,7 +55,7 @@ describe('where no release is declared', () => {
     [['aisbf-2'], 'differs'],
   ])('without /version on %j: %s', (old, code) => {
     const edits = old.map((node) => instead(version(node), answered(404, { detail: 'Not found' })));
-    expect(resultsOf({ edits }).get(`same-version/${cell}`)?.code).toBe(code);
+    expect(resultsOf({ edits }).get(`same-version/${testCase}`)?.code).toBe(code);
   });
 });
 

@@ -40,7 +40,7 @@ const usageRising = (rowsOf: (node: string | undefined) => number): Edit =>
 goesRed(sharedDatabase, [
   {
     fault: "the nodes' account sees a second schema",
-    cell: VISIBLE,
+    test: VISIBLE,
     code: 'schema-visible-twice',
     data: { schemas: ['aisbf_prod', 'aisbf_staging'] },
     stillGreen: [THIRD, SCHEMA],
@@ -48,7 +48,7 @@ goesRed(sharedDatabase, [
   },
   {
     fault: "the nodes' account sees no schema",
-    cell: VISIBLE,
+    test: VISIBLE,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'no-schema' },
@@ -57,7 +57,7 @@ goesRed(sharedDatabase, [
   {
     fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
-    cell: NODE_ON_COPY,
+    test: NODE_ON_COPY,
     code: 'row-not-seen',
     data: { rung: 'mutates', knowsDeclaredToken: true },
     stillGreen: [NODE_BESIDE_COPY, SCHEMA],
@@ -65,23 +65,23 @@ goesRed(sharedDatabase, [
   {
     fault: 'a node uses SQLite',
     record: 'node-on-sqlite@aisbf-2',
-    cell: NODE_ON_SQLITE,
+    test: NODE_ON_SQLITE,
     code: 'row-not-seen',
     data: { knowsDeclaredToken: false },
   },
-  { fault: 'all nodes use SQLite', record: 'all-nodes-fell-back', cell: NODE_FALLEN_BACK, code: 'row-not-seen' },
+  { fault: 'all nodes use SQLite', record: 'all-nodes-fell-back', test: NODE_FALLEN_BACK, code: 'row-not-seen' },
   {
     fault: 'a node uses SQLite, in a read-only run',
     record: 'node-on-sqlite@aisbf-2',
-    cell: NODE_ON_SQLITE,
+    test: NODE_ON_SQLITE,
     code: 'token-unknown',
     data: { rung: 'read' },
     cluster: readOnly,
   },
-  { fault: 'a healthy node, in a read-only run', cell: THIRD, status: 'not-evaluated', code: 'need-missing', cluster: readOnly },
+  { fault: 'a healthy node, in a read-only run', test: THIRD, status: 'not-evaluated', code: 'need-missing', cluster: readOnly },
   {
     fault: 'a node uses a copy of the database, with spends allowed',
-    cell: THIRD,
+    test: THIRD,
     code: 'usage-not-written',
     data: { rung: 'spends' },
     cluster: spendsOnly,
@@ -90,7 +90,7 @@ goesRed(sharedDatabase, [
   },
   {
     fault: 'other clients use the token',
-    cell: THIRD,
+    test: THIRD,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'others-used-the-token' },
@@ -100,24 +100,24 @@ goesRed(sharedDatabase, [
   {
     fault: 'auth off',
     record: 'node-auth-off@aisbf-3',
-    cell: NODE_WITHOUT_AUTH,
+    test: NODE_WITHOUT_AUTH,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
   },
   ...[NODE_WITHOUT_MYSQL, SCHEMA, VISIBLE].map(
-    (cell): Red => ({ fault: 'MySQL down', record: 'mysql-down', cell, status: 'unknown', code: 'store-unreachable' }),
+    (test): Red => ({ fault: 'MySQL down', record: 'mysql-down', test, status: 'unknown', code: 'store-unreachable' }),
   ),
   {
     fault: 'a column is missing',
     record: 'migration-behind',
-    cell: SCHEMA,
+    test: SCHEMA,
     code: 'schema-incomplete',
     data: { missing: { provider_manual_disabled: ['user_id'] } },
   },
   {
     fault: 'the account may not read a table, so its columns are not listed',
-    cell: SCHEMA,
+    test: SCHEMA,
     status: 'unknown',
     code: 'store-access',
     data: { class: 'store-denied' },

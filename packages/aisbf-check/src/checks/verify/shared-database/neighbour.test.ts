@@ -40,7 +40,7 @@ function run(edits: readonly Edit[], cluster: Partial<Cluster> = {}) {
   const { view, findings } = diagnosis;
   return {
     findings,
-    status: view.cells.find(({ cell }) => cell.part === 'neighbour-staging')?.verdict.status,
+    status: view.cases.find(({ test }) => test.part === 'neighbour-staging')?.result.status,
     gap: coverageOf(view, []).notCovered.find(({ area }) => area === 'the database of staging')?.declare,
     exitCode: settle({ ...diagnosis, checks }).exitCode,
   };

@@ -77,7 +77,7 @@ function routeChatWithoutMarker(marked: HttpRequest, prompt: string, lookup: Cac
 function* firstPassOfRoute(ctx: CheckContext, route: Route, prompt: string): Judging<Pass | undefined> {
   for (const testCase of chatCases(ctx, CACHE_CHECK, [route])) {
     const call = yield* attempt(judgeRouteChat(ctx, testCase));
-    const marked = call.kind === 'value' && call.value.verdict.status === 'pass' ? call.value.sent?.question : undefined;
+    const marked = call.kind === 'value' && call.value.result.status === 'pass' ? call.value.sent?.question : undefined;
     if (marked === undefined) continue;
     return {
       evidence: [marked.key],

@@ -54,7 +54,7 @@ const shows =
 const reds: readonly Red[] = [
   {
     fault: "a node's certificate has expired",
-    cell: `${B}/-/-/-/-`,
+    test: `${B}/-/-/-/-`,
     code: 'certificate-expired',
     data: { daysLeft: -2, validTo: ended, subject: `CN=${B}`, also: [] },
     stillGreen: [`${A}/-/-/-/-`, '-/-/-/balancer/-', `${A}/-/-/-/offer`],
@@ -63,7 +63,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: 'an intermediate certificate has expired',
-    cell: `${B}/-/-/-/-`,
+    test: `${B}/-/-/-/-`,
     code: 'certificate-expired',
     data: { subject: 'CN=Middle' },
     stillGreen: [`${A}/-/-/-/-`],
@@ -71,7 +71,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: "the balancer's certificate expires in 5 days",
-    cell: '-/-/-/balancer/-',
+    test: '-/-/-/balancer/-',
     code: 'certificate-expires-soon',
     data: { daysLeft: 5, minDays: 14 },
     stillGreen: [`${A}/-/-/-/-`],
@@ -80,21 +80,21 @@ const reds: readonly Red[] = [
   },
   {
     fault: 'an issuing certificate expires in 5 days',
-    cell: `${A}/-/-/-/-`,
+    test: `${A}/-/-/-/-`,
     code: 'certificate-expires-soon',
     data: { daysLeft: 5, subject: 'CN=Middle' },
     edits: [shows(A, { chain: [certificate(A, far), certificate('Middle', soon)] })],
   },
   {
     fault: 'a certificate for another name that also expires soon',
-    cell: `${C}/-/-/-/-`,
+    test: `${C}/-/-/-/-`,
     code: 'certificate-wrong-name',
     data: { also: ['certificate-expires-soon'] },
     edits: [shows(C, { wrongName: `Host: ${C}. is not in the cert` })],
   },
   {
     fault: 'a neighbour has a certificate from an unknown issuer',
-    cell: `-/-/-/-/${neighbour}`,
+    test: `-/-/-/-/${neighbour}`,
     code: 'certificate-untrusted',
     data: { problem: 'DEPTH_ZERO_SELF_SIGNED_CERT', issuer: 'CN=aisbf-check lab authority' },
     stillGreen: [`${A}/-/-/-/-`, '-/-/-/balancer/-'],
@@ -103,7 +103,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: "a node's TLS version is not compared because its certificate is invalid",
-    cell: `${B}/-/-/-/offer`,
+    test: `${B}/-/-/-/offer`,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'certificate-not-accepted' },
@@ -112,7 +112,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: 'a node offers an older version',
-    cell: `${B}/-/-/-/offer`,
+    test: `${B}/-/-/-/offer`,
     code: 'tls-differs',
     data: { value: 'TLSv1.2', majority: 'TLSv1.3', tie: false },
     stillGreen: [`${A}/-/-/-/offer`, `${C}/-/-/-/offer`, `${B}/-/-/-/-`],
@@ -120,7 +120,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: 'a node offers no TLS where others do',
-    cell: `${C}/-/-/-/offer`,
+    test: `${C}/-/-/-/offer`,
     code: 'tls-differs',
     data: { value: 'no TLS' },
     cluster: { nodes: nodes.map((node) => (node.id === C ? { ...node, url: `http://${C}` } : node)) },
@@ -128,7 +128,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: 'of two nodes one offers another version',
-    cell: `${A}/-/-/-/offer`,
+    test: `${A}/-/-/-/offer`,
     code: 'tls-differs',
     data: { tie: true, majority: null },
     cluster: { nodes: nodes.slice(0, 2) },
@@ -136,7 +136,7 @@ const reds: readonly Red[] = [
   },
   {
     fault: 'a node does not respond',
-    cell: `${B}/-/-/-/-`,
+    test: `${B}/-/-/-/-`,
     code: 'no-answer',
     stillGreen: [`${A}/-/-/-/-`, `${A}/-/-/-/offer`],
     edits: [instead(handshakeWith(B), unanswered('refused'))],
@@ -147,7 +147,7 @@ const reds: readonly Red[] = [
   ].map(
     ({ fault, chain }): Red => ({
       fault,
-      cell: `${B}/-/-/-/-`,
+      test: `${B}/-/-/-/-`,
       status: 'unknown',
       code: 'inconclusive',
       data: { because: 'no-certificate' },

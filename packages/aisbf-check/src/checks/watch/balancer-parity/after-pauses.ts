@@ -48,7 +48,7 @@ export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootR
   if (pauseMs < MIN_PAUSE_MS) return sent;
   yield* sendRound(0, pauseMs);
   // A single failure may be chance, so it is confirmed after a second pause.
-  const hasFailure = sent.some(({ verdict }) => verdict !== undefined);
+  const hasFailure = sent.some(({ result }) => result !== undefined);
   if (hasFailure) yield* sendRound(1, pauseMs);
   return sent;
 }

@@ -13,7 +13,7 @@ goesRed(balancerParity, [
   {
     fault: 'balancer misses a node',
     record: 'balancer-misses-node@aisbf-3',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     code: 'node-not-reached',
     data: { requests: 44, by: 'header' },
     stillGreen: [reach('aisbf-1'), ANSWERS],
@@ -21,24 +21,24 @@ goesRed(balancerParity, [
   {
     fault: 'every response through the balancer is slow',
     record: 'balancer-slow',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'too-slow',
     data: { ms: 2203, directMs: 35 },
   },
   {
     fault: 'balancer misses a dead node',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'node-does-not-answer' },
     edits: [inTurn('aisbf-1', 'aisbf-2'), instead(http({ node: 'aisbf-3' }), unanswered('refused'))],
   },
-  { fault: 'no header declared', record: 'haproxy-tcp', cell: reach('aisbf-3'), status: 'not-evaluated', code: 'need-missing' },
-  { fault: 'header declared, not sent', cell: reach('aisbf-3'), status: 'unknown', code: 'inconclusive', edits: [unnamed] },
+  { fault: 'no header declared', record: 'haproxy-tcp', test: reach('aisbf-3'), status: 'not-evaluated', code: 'need-missing' },
+  { fault: 'header declared, not sent', test: reach('aisbf-3'), status: 'unknown', code: 'inconclusive', edits: [unnamed] },
   {
     fault: 'unknown upstream',
     record: 'balancer-keeps-dead-node',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'unknown-upstream',
     data: {
       upstreams: { retired: 6 },
@@ -52,7 +52,7 @@ goesRed(balancerParity, [
   {
     fault: 'unknown upstream without a header',
     record: 'balancer-keeps-dead-node',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'balancer-failed',
     data: { failed: 6, of: 24, statuses: { 502: 6 }, period: { every: 4 }, excess: true, byNode: {} },
     edits: [unnamed],
@@ -60,7 +60,7 @@ goesRed(balancerParity, [
   {
     fault: 'a dead node behind the balancer',
     record: 'node-down@aisbf-2',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'balancer-failed',
     data: {
       byNode: { [namedIn('node-down@aisbf-2', 'aisbf-1')]: { failed: 0 }, [namedIn('node-down@aisbf-2', 'aisbf-2')]: { failed: 8, of: 8 } },
@@ -71,7 +71,7 @@ goesRed(balancerParity, [
   },
   {
     fault: 'no header, and the missed node has a unique response',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     code: 'node-not-reached',
     data: { by: 'effect', requests: 44 },
     cluster: withoutHeader,
@@ -79,7 +79,7 @@ goesRed(balancerParity, [
   },
   {
     fault: 'no header, and identical responses that may come from one node',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     status: 'not-evaluated',
     code: 'need-missing',
     data: { declare: 'entry.upstreamHeader' },
@@ -88,7 +88,7 @@ goesRed(balancerParity, [
   },
   {
     fault: 'the balancer sends every client to one node',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'one-node-only' },
@@ -97,14 +97,14 @@ goesRed(balancerParity, [
   },
   {
     fault: 'the balancer has address affinity and misses a node',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     code: 'node-not-reached',
     stillGreen: [reach('aisbf-1'), reach('aisbf-2')],
     edits: [servedBy(({ fromAddress = 0 }) => `aisbf-${1 + (fromAddress % 2)}`)],
   },
   {
     fault: 'no header, and the balancer generates every response itself',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     status: 'unknown',
     code: 'inconclusive',
     data: { by: 'effect', because: 'no-node-answered' },
@@ -113,7 +113,7 @@ goesRed(balancerParity, [
   },
   {
     fault: 'no header, and an unnamed upstream matches no declared node',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'unknown-upstream',
     data: { failed: 0, upstreams: { 'an upstream without a name': 6 } },
     cluster: withoutHeader,
@@ -121,7 +121,7 @@ goesRed(balancerParity, [
   },
   {
     fault: 'one node has a name at the balancer that the file does not know',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     status: 'not-evaluated',
     code: 'need-missing',
     data: { declare: 'nodes[].upstream', upstreams: ['pod'] },
@@ -131,7 +131,7 @@ goesRed(balancerParity, [
   {
     fault: 'every node has such a name',
     record: 'q47-upstreams-are-pods',
-    cell: reach('aisbf-3'),
+    test: reach('aisbf-3'),
     status: 'not-evaluated',
     code: 'need-missing',
     data: { upstreams: ['10.42.0.17+8080', '10.42.1.9+8080', '10.42.2.31+8080'] },
@@ -139,28 +139,28 @@ goesRed(balancerParity, [
   },
   {
     fault: 'an extra upstream with correct responses',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'unknown-upstream',
     data: { failed: 0, upstreams: { pod: 6 } },
     edits: [inTurn('aisbf-1', 'aisbf-2', 'aisbf-3', 'pod')],
   },
   {
     fault: 'an upstream that replaces a node and matches none',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'unknown-upstream',
     data: { failed: 0, upstreams: { pod: 8 } },
     edits: [inTurn('aisbf-1', 'aisbf-2', 'pod'), lacking('pod', 'rotations')],
   },
   {
     fault: 'the balancer does not respond',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'no-answer',
     data: { class: 'refused', failed: 24, of: 24 },
     edits: [instead(http({ balancer: true }), unanswered('refused'))],
   },
   {
     fault: 'malformed responses through the balancer',
-    cell: ANSWERS,
+    test: ANSWERS,
     code: 'balancer-failed',
     data: { statuses: { 200: 24 }, direct: { failed: 18, of: 18 }, excess: false },
     edits: [patched(http(), () => ({ status: 200, headers: { 'content-type': 'text/html' }, body: '<html>' }))],

@@ -9,7 +9,7 @@ import { fisherExactPValue, type Rate } from '../../../patterns/statistics.js';
 const SIGNIFICANCE_LEVEL = 0.05;
 
 export const failureRateOf = (requests: readonly RootRequest[]): Rate => ({
-  failed: requests.filter(({ verdict }) => verdict !== undefined).length,
+  failed: requests.filter(({ result }) => result !== undefined).length,
   of: requests.length,
 });
 
@@ -18,12 +18,12 @@ function failureSequence(ctx: CheckContext, { balanced }: RootTraffic): readonly
   const sequential = balanced.filter(({ request }) => request.inTurn === true);
   const planned = balancerRootRequests(ctx).filter((request) => request.inTurn === true);
   if (sequential.length < planned.length) return undefined;
-  return sequential.toSorted((a, b) => a.fromMs - b.fromMs).map(({ verdict }) => verdict !== undefined);
+  return sequential.toSorted((a, b) => a.fromMs - b.fromMs).map(({ result }) => result !== undefined);
 }
 
 /** A node that the declared proxy cannot reach may be down, and then accounts for errors of the balancer. */
 const countsForNode = (request: RootRequest): boolean =>
-  isEvidenceOfTarget(request) || request.verdict?.data.trouble === 'target-unreachable';
+  isEvidenceOfTarget(request) || request.result?.data.trouble === 'target-unreachable';
 
 export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const sequence = failureSequence(ctx, traffic);

@@ -89,7 +89,7 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
     return skippedForMissingSetting('upstream', reason, evidence, { upstreams });
   }
   const respondsDirectly = direct.get(node)?.[0]?.http !== undefined;
-  const isNormalResponse = ({ http, verdict, isForeign }: BalancedRequest) => http?.status === 200 && verdict === undefined && !isForeign;
+  const isNormalResponse = ({ http, result, isForeign }: BalancedRequest) => http?.status === 200 && result === undefined && !isForeign;
   const namesUpstream = ({ http }: BalancedRequest) => http?.servedBy !== undefined;
   // A cache in the balancer responds like a node but names no upstream. The requests of other clients use URLs that are not cached.
   const mayBeCached = !isInferred && balanced.every(isNormalResponse) && !balanced.every(namesUpstream);

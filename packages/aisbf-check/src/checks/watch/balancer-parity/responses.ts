@@ -12,8 +12,8 @@ import type { BalancerParityKind } from './kind.js';
 import { noTrafficResult } from './no-traffic.js';
 import { slowerThanEveryNode } from './slowness.js';
 
-const outcomeName = ({ http, verdict }: BalancedRequest): string =>
-  http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
+const outcomeName = ({ http, result }: BalancedRequest): string =>
+  http === undefined ? (result?.data.class ?? 'no response') : String(http.status);
 
 function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKind['data']['byNode'] {
   const names = [...new Set(balanced.flatMap(({ served }) => served?.node ?? []))].toSorted();
@@ -34,7 +34,7 @@ function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly strin
     const isUnknown = raw !== undefined && node === undefined && !maybeNodes.has(raw);
     return isUnknown ? [raw] : [];
   });
-  const successful = balanced.filter(({ http, verdict }) => http !== undefined && verdict === undefined);
+  const successful = balanced.filter(({ http, result }) => http !== undefined && result === undefined);
   const foreign = successful.filter(({ http, isForeign }) => http?.servedBy === undefined && isForeign);
   // If no response matches a node, a mismatch is no sign of an unknown upstream.
   const isEveryResponseForeign = foreign.length === successful.length;
@@ -53,11 +53,11 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   if (balanced.length === 0) return noTrafficResult(traffic);
   const evidence = balanced.map(({ request }) => request.key);
   const { failed, of } = failureRateOf(balanced);
-  const connectionFailure = balanced.find(({ http }) => http === undefined)?.verdict;
+  const connectionFailure = balanced.find(({ http }) => http === undefined)?.result;
   if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
     return withData<BalancerParityKind>(connectionFailure, { failed, of });
   const { comparisonText, comparison } = compareWithNodes(ctx, traffic);
-  const failedRequests = balanced.filter(({ verdict }) => verdict !== undefined);
+  const failedRequests = balanced.filter(({ result }) => result !== undefined);
   const statuses = countBy(failedRequests, outcomeName);
   const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
   const upstreams = countBy(unknownUpstreams(traffic), (name) => name);

@@ -10,7 +10,7 @@ import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 export function* judgeConnections(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const requests = connectionRequests(ctx, node);
   const attempts = yield* together(requests.map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
-  const failures = attempts.filter((tried) => tried.kind === 'ended').map(({ verdict }) => verdict);
+  const failures = attempts.filter((tried) => tried.kind === 'ended').map(({ verdict: result }) => result);
   const lost = failures.filter(({ code }) => code === 'no-answer');
   const [firstLost] = lost;
   if (firstLost !== undefined) {

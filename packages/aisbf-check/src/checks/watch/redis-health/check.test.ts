@@ -27,8 +27,8 @@ const gone: Partial<StoreWatch> = { canaries: { written: 9, gone: 2, goneAfterMs
 const nothingTried: Partial<StoreWatch> = { writes: { tried: 0, refused: 0, words: [] } };
 const FULL = { used_memory: '200', maxmemory: '100', maxmemory_policy: 'noeviction' };
 
-const WRITES = { cell: '-/-/-/-/writes', code: 'writes-refused' };
-const KEYS = { cell: '-/-/-/-/keys', code: 'keys-vanish' };
+const WRITES = { test: '-/-/-/-/writes', code: 'writes-refused' };
+const KEYS = { test: '-/-/-/-/keys', code: 'keys-vanish' };
 
 goesRed(redisHealth, [
   {
@@ -61,7 +61,7 @@ goesRed(redisHealth, [
   },
   {
     fault: 'a read-only run in which INFO shows no problem',
-    cell: '-/-/-/-/writes',
+    test: '-/-/-/-/writes',
     status: 'not-evaluated',
     code: 'withheld',
     cluster: { allow: [] },
@@ -69,7 +69,7 @@ goesRed(redisHealth, [
   },
   {
     fault: 'Redis rejects the account of this tool',
-    cell: '-/-/-/-/writes',
+    test: '-/-/-/-/writes',
     status: 'not-applicable',
     code: 'not-permitted',
     edits: watching(refused('NOAUTH Authentication required.')),
@@ -77,7 +77,7 @@ goesRed(redisHealth, [
   {
     fault: 'the account of this tool may not write',
     record: 'redis-read-only-account',
-    cell: '-/-/-/-/writes',
+    test: '-/-/-/-/writes',
     status: 'not-applicable',
     code: 'not-permitted',
     data: { denied: ['SET'] },
@@ -85,7 +85,7 @@ goesRed(redisHealth, [
   },
   {
     fault: 'the account of this tool may not write, and no chat left a key',
-    cell: '-/-/-/-/keys',
+    test: '-/-/-/-/keys',
     status: 'not-applicable',
     code: 'not-permitted',
     edits: watching({ ...refused(''), writes: { tried: 1, refused: 0, words: [] }, denied: ['SET'] }),
@@ -101,14 +101,14 @@ goesRed(redisHealth, [
   },
   {
     fault: 'Redis restarts repeatedly and keeps its keys',
-    cell: '-/-/-/-/latency',
+    test: '-/-/-/-/latency',
     code: 'connection-lost',
     data: { refused: 9 },
     stillGreen: ['-/-/-/-/keys'],
     edits: watching({ lost: { times: 9, words: ['connect ECONNREFUSED'] } }),
   },
-  { fault: 'Redis pauses', record: 'redis-stalls', cell: '-/-/-/-/latency', code: 'responds-late' },
-  { fault: 'Redis is down', record: 'redis-down', cell: '-/-/-/-/latency', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'Redis pauses', record: 'redis-stalls', test: '-/-/-/-/latency', code: 'responds-late' },
+  { fault: 'Redis is down', record: 'redis-down', test: '-/-/-/-/latency', status: 'unknown', code: 'store-unreachable' },
 ]);
 
 test.each([0, 10_000])('slow replies without a concurrent control request are no failure (observeMs %i)', (observeMs) => {

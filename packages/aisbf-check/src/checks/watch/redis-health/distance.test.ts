@@ -31,10 +31,10 @@ test.for([
   ['only MySQL is near', 300, 340, 1, 300, 300],
   ['all are near, and both Redis and every node are slow', 400, 2000, 1, 400, 1],
 ] as const)('%s', ([, nodeMs, readOfRedisMs, mysqlMs, redisMs, distanceMs]) => {
-  const { ctx, seen } = rerun({
+  const { ctx, responses } = rerun({
     checks: checksNamed('node-models', 'node-health', 'database-state', 'redis-health'),
     edits: [taking(isHttp, nodeMs), taking(needsRedis, readOfRedisMs), taking(({ kind }) => kind === 'sql', mysqlMs)],
   });
-  const [watch = expect.unreachable()] = [...seen.all()].flatMap(watchIn);
-  expect(redisDistanceMs(ctx, { ...watch, medianMs: redisMs, looks: [] }, seen.all())).toBe(distanceMs);
+  const [watch = expect.unreachable()] = [...responses.all()].flatMap(watchIn);
+  expect(redisDistanceMs(ctx, { ...watch, medianMs: redisMs, looks: [] }, responses.all())).toBe(distanceMs);
 });

@@ -53,21 +53,21 @@ test('subtracts the time for which this process was blocked from the duration of
 });
 
 test('counts a slow reply as proven if a node responded meanwhile, but not if the node was as slow', () => {
-  const seen = responses([page(1), 1200, 8], [page(2), 3050, 600]);
+  const recorded = responses([page(1), 1200, 8], [page(2), 3050, 600]);
   const late = [1000, 3000, 5000].map((fromMs) => ({ fromMs, toMs: fromMs + 700 }));
-  expect(compareWithControls(late, seen)).toEqual({ proven: [late[0]], refuted: [], othersMs: 8 });
+  expect(compareWithControls(late, recorded)).toEqual({ proven: [late[0]], refuted: [], othersMs: 8 });
 });
 
 test('attributes a slow reply to the link from this machine if a chat completed meanwhile', () => {
-  const seen = responses([chat(1), 1200, 90]);
+  const recorded = responses([chat(1), 1200, 90]);
   const late = [{ fromMs: 1000, toMs: 1700 }];
-  expect(compareWithControls(late, seen).refuted).toEqual(late);
+  expect(compareWithControls(late, recorded).refuted).toEqual(late);
 });
 
 test('compares chats that overlapped a slow reply with all other chats', () => {
-  const seen = responses([chat(1), 1100, 750], [chat(2), 2500, 40]);
-  expect(medianChatDurations([{ fromMs: 1000, toMs: 1700 }], seen)).toEqual({ met: 750, others: 40 });
-  expect(medianChatDurations([], seen)).toBeUndefined();
+  const recorded = responses([chat(1), 1100, 750], [chat(2), 2500, 40]);
+  expect(medianChatDurations([{ fromMs: 1000, toMs: 1700 }], recorded)).toEqual({ met: 750, others: 40 });
+  expect(medianChatDurations([], recorded)).toBeUndefined();
 });
 
 test('leaves the distance to Redis out of its replies, and out of the controls', () => {

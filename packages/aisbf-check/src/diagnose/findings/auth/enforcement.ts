@@ -10,12 +10,12 @@ import { affectedBalancerChats, affectedBalancerReads, failuresOfNodes } from '.
 import { areAllAmongFailures } from '../match-queries.js';
 
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
-  joinDistinct(cases, ({ cell }) =>
-    cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with an invalid token',
+  joinDistinct(cases, ({ test }) =>
+    test.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with an invalid token',
   );
 
 const acceptsCallerWithoutValidToken = (testCase: JudgedCase, view: RunView): boolean =>
-  failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnNodeWithoutAuth(view, testCase);
+  failedWith(testCase, 'let-in') && testCase.test.identity === undefined && isOnNodeWithoutAuth(view, testCase);
 
 const authenticationOff: Explanation = {
   explains(match) {
@@ -122,7 +122,7 @@ export const nodeAcceptsForbiddenCallers = {
     where: (testCase, view) =>
       isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
-    facts: ({ failures }) => failures.map(({ cell: { identity, part } }) => factIfDefined`${identity} is accepted at ${part}`),
+    facts: ({ failures }) => failures.map(({ test: { identity, part } }) => factIfDefined`${identity} is accepted at ${part}`),
   },
 } as const satisfies FindingDefinition;
 
@@ -140,7 +140,7 @@ export const nodeProxyDropsAuthorization = {
     where: isMissingToken,
     when(match) {
       const probes = match.cases.filter(isTokenProbe);
-      const tokensArriveElsewhere = match.view.cells.some(
+      const tokensArriveElsewhere = match.view.cases.some(
         (testCase) => isTokenProbe(testCase) && !hasRefusal(testCase, 'missing-authorization'),
       );
       return probes.length > 0 && areAllAmongFailures(match, probes) && tokensArriveElsewhere;

@@ -5,14 +5,14 @@ import { factIfDefined, joinDistinct, nodeNames } from '../../phrases/fact-text.
 import type { FindingDefinition, Match } from '../definition.js';
 
 /** True for the sub-test that tries the sessions of other nodes on one node. Its result field `honours` lists the nodes whose sessions worked. */
-const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
+const isSessionComparison = ({ test }: JudgedCase): boolean => test.part === 'honoured';
 
 const lacksMajority = (view: RunView): boolean =>
-  view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
+  view.cases.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
 
 /** True if the failing node was tested with its own session. The result field `anchors` lists the nodes whose sessions it was sent. */
 const wasLoggedInOn = ({ failures }: Match): boolean =>
-  failures.some((testCase) => dataStrings(testCase, 'anchors').includes(testCase.cell.node ?? ''));
+  failures.some((testCase) => dataStrings(testCase, 'anchors').includes(testCase.test.node ?? ''));
 
 export const nodeOwnSessionSecret = {
   id: 'node-own-session-secret',

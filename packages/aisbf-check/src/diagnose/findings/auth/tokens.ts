@@ -11,7 +11,7 @@ import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../e
 
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isUserTokenUnknown(view, testCase)),
-  ...view.cells.filter(
+  ...view.cases.filter(
     (testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlockedByOtherFailure(testCase),
   ),
 ];
@@ -234,10 +234,10 @@ export const wrongRoutePrefix = {
         where: (testCase, view) =>
           isTakenForGlobal(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
         explains(match) {
-          const identities = match.failures.map(({ cell }) => cell.identity);
+          const identities = match.failures.map(({ test }) => test.identity);
           return [
             ...match.cases.filter(
-              (testCase) => isTakenForGlobal(testCase) || (identities.includes(testCase.cell.identity) && failedWith(testCase, 'let-in')),
+              (testCase) => isTakenForGlobal(testCase) || (identities.includes(testCase.test.identity) && failedWith(testCase, 'let-in')),
             ),
             ...blockedCases(match),
             ...affectedBalancerChats(match, isTakenForGlobal),

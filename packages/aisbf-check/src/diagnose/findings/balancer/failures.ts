@@ -35,7 +35,7 @@ const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filte
 const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(isPassedCase);
 
 const someNodeResponds = (view: RunView): boolean =>
-  view.cells.some((testCase) => isDirect(testCase) && isPassedCase(testCase) && showsWhetherNodeResponds(testCase));
+  view.cases.some((testCase) => isDirect(testCase) && isPassedCase(testCase) && showsWhetherNodeResponds(testCase));
 
 /** True if the node said that the request had no token. Such failures have a finding of their own. */
 const hasLostToken = (testCase: JudgedCase): boolean => hasRefusal(testCase, 'missing-authorization');
@@ -62,7 +62,7 @@ function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean 
 
 const scopeOfFailingChats = memoizePerObject((match: Match) =>
   scopeOfChats(match.view, [
-    ...match.failures.filter(({ cell }) => cell.route !== undefined),
+    ...match.failures.filter(({ test }) => test.route !== undefined),
     ...trafficOf(match).filter(isChat).filter(isPassedCase),
   ]),
 );

@@ -10,7 +10,7 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
 /** True for the sub-test `kept`, in which one caller reads a private URL and other callers read it afterwards. Only a cache fails that test. */
-const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
+const isFromCache = ({ test }: JudgedCase): boolean => test.part === 'kept';
 
 function describeMisdelivery(testCase: JudgedCase): string | undefined {
   const share = factIfDefined`${joinDistinct(testCase, 'misdelivered')} of ${joinDistinct(testCase, 'of')} requests`;
@@ -18,7 +18,7 @@ function describeMisdelivery(testCase: JudgedCase): string | undefined {
 }
 
 /** Lists how many usage rows each chat left in the database. A chat that is executed once leaves 1 row. */
-function usageRowCounts({ verdict: { data } }: JudgedCase): string | undefined {
+function usageRowCounts({ result: { data } }: JudgedCase): string | undefined {
   const rows = data['rows'];
   return isJsonList(rows) && rows.length > 0 ? rows.join(', ') : undefined;
 }
@@ -62,7 +62,7 @@ export const balancerLosesSessions = {
   detect: { component: 'balancer', codes: ['session-lost'] },
   variants: {
     'shared-by-nodes': {
-      when: ({ failures }) => failures.every(({ cell }) => cell.part === 'browser'),
+      when: ({ failures }) => failures.every(({ test }) => test.part === 'browser'),
       firstCheck:
         "The nodes accept each other's sessions. Check whether the balancer removes Cookie or Set-Cookie, and whether it sends /dashboard to an instance with another session_secret.key.",
     },
@@ -140,7 +140,7 @@ export const balancerRepeatsChats = {
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          factIfDefined`${testCase.cell.route} as ${testCase.cell.identity}: ${usageRowCounts(testCase)} usage rows per chat through the balancer, ${joinDistinct(testCase, 'rowsDirect')} directly; the chat took ${joinDistinct(testCase, 'ms')} ms`,
+          factIfDefined`${testCase.test.route} as ${testCase.test.identity}: ${usageRowCounts(testCase)} usage rows per chat through the balancer, ${joinDistinct(testCase, 'rowsDirect')} directly; the chat took ${joinDistinct(testCase, 'ms')} ms`,
       ),
   },
 } as const satisfies FindingDefinition;

@@ -47,10 +47,10 @@ function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
 function answeredByUpstream({ view, cases, failures }: Match): readonly JudgedCase[] {
   const upstreams = failures.flatMap(upstreamsOf);
   const isFromUpstream = (key: string): boolean => {
-    const observation = view.seen.get(key);
+    const observation = view.responses.get(key);
     return observation !== undefined && upstreams.some((name) => name === httpResponseOf(observation)?.servedBy?.raw);
   };
-  return cases.filter(({ verdict: { evidence } }) => evidence.length > 0 && evidence.every(isFromUpstream));
+  return cases.filter(({ result: { evidence } }) => evidence.length > 0 && evidence.every(isFromUpstream));
 }
 
 /** A balancer pauses an upstream that failed, so its sample of reads may miss one that has answered chats. */

@@ -29,9 +29,9 @@ const UNREACHABLE_CAUSES: Wording['likely'] = [
   },
 ];
 
-const needsRedis = ({ seen }: RunView, { verdict }: JudgedCase): boolean =>
-  verdict.evidence.some((requestKey) => {
-    const request = seen.get(requestKey)?.question;
+const needsRedis = ({ responses }: RunView, { result }: JudgedCase): boolean =>
+  result.evidence.some((requestKey) => {
+    const request = responses.get(requestKey)?.question;
     return request?.kind === 'http' && request.needsCache === true;
   });
 
@@ -46,7 +46,7 @@ const hasUnansweredControl = (view: RunView): boolean =>
 
 /** The run sends no further chats once those have stalled that were to precede the declared ones. */
 const haveChatsStalled = (view: RunView): boolean =>
-  view.cells.some((testCase) => isChat(testCase) && dataFieldIs(testCase, 'because', 'waited-too-long'));
+  view.cases.some((testCase) => isChat(testCase) && dataFieldIs(testCase, 'because', 'waited-too-long'));
 
 function waitingNodesFact(view: RunView): string | undefined {
   const late = casesDelayedByStore(view);
@@ -80,7 +80,7 @@ export const cacheUnreachable = {
       unresponsiveStoreOf(testCase) === 'redis' && isOfCheck(testCase, 'redis-health', 'shared-cache', 'prefix-isolation'),
     explains: ({ view }) => [
       // Without Redis, its clock cannot be read and the cache cannot be tested, and requests to the nodes are late or get no response.
-      ...casesOfCheck(view, 'clock-skew').filter(({ cell }) => cell.part === 'redis'),
+      ...casesOfCheck(view, 'clock-skew').filter(({ test }) => test.part === 'redis'),
       ...cacheCasesBlockedByRedis(view).filter(isBlockedByOtherFailure),
       ...casesDelayedOrBlockedByStore(view),
     ],

@@ -19,9 +19,9 @@ export const prefixSharedWithEnvironment = {
   detect: {
     component: 'environment',
     codes: ['writes-into-ours'],
-    explains: ({ view, cases }) => [...cases.filter(failsWith('prefixes-overlap')), ...view.cells.filter(failsWith('outdated-answer'))],
+    explains: ({ view, cases }) => [...cases.filter(failsWith('prefixes-overlap')), ...view.cases.filter(failsWith('outdated-answer'))],
     facts({ failures }) {
-      const environment = joinDistinct(failures, (testCase) => dataString(testCase, 'environment') ?? testCase.cell.part);
+      const environment = joinDistinct(failures, (testCase) => dataString(testCase, 'environment') ?? testCase.test.part);
       return [
         factIfDefined`an entry written through ${environment} appeared under ${joinDistinct(failures, 'prefix')}, which is our prefix`,
       ];
@@ -35,7 +35,7 @@ export const prefixSharedWithEnvironment = {
       detect: {
         component: 'environment',
         codes: ['shares-response-cache'],
-        explains: ({ view }) => view.cells.filter(failsWith('outdated-answer')),
+        explains: ({ view }) => view.cases.filter(failsWith('outdated-answer')),
         facts: ({ failures }) => [
           factIfDefined`in 2 of 2 tries, a new prompt got the same completion id through ${joinDistinct(failures, 'environment')} and through ${joinDistinct(failures, 'readers')}`,
           'that response is not in our Redis',
@@ -143,11 +143,11 @@ export const tenantsShareResponses = {
   detect: {
     component: 'route',
     codes: ['anothers-answer'], // A user got the response to another user's chat.
-    where: ({ cell }) => cell.part === 'tenants',
+    where: ({ test }) => test.part === 'tenants',
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          factIfDefined`${dataString(testCase, 'username')} has a ${dataString(testCase, 'kind')} ${dataString(testCase, 'id')}, and got the response to another user's chat on route ${testCase.cell.route}`,
+          factIfDefined`${dataString(testCase, 'username')} has a ${dataString(testCase, 'kind')} ${dataString(testCase, 'id')}, and got the response to another user's chat on route ${testCase.test.route}`,
       ),
   },
   values: { users: listFromFailures('username') },

@@ -10,16 +10,16 @@ it.each([
   ['redis-evicts-provider-state', 'cache-loses-keys'],
 ])('the missing provider state of %s gives only %s', (record, id) => {
   const { view, findings } = diagnosed(stored(record));
-  expect(view.cells.some(failsWith('no-provider-state'))).toBe(true);
+  expect(view.cases.some(failsWith('no-provider-state'))).toBe(true);
   expect(findings).toMatchObject([{ id }]);
 });
 
 it.each(['redis-full', 'redis-read-only'])('%s explains a missing provider state', (record) => {
   const { view } = diagnosed(stored(record));
-  const scan = diagnosed(stored('cache-left-at-sqlite')).view.cells.find(failsWith('no-provider-state')) ?? expect.unreachable();
+  const scan = diagnosed(stored('cache-left-at-sqlite')).view.cases.find(failsWith('no-provider-state')) ?? expect.unreachable();
   const edited = withResults(view, [
-    { where: ({ check, part }) => check === scan.cell.check && part === scan.cell.part, code: 'no-provider-state' },
+    { where: ({ check, part }) => check === scan.test.check && part === scan.test.part, code: 'no-provider-state' },
   ]);
-  expect(edited.cells.some(failsWith('no-provider-state'))).toBe(true);
+  expect(edited.cases.some(failsWith('no-provider-state'))).toBe(true);
   expect(diagnoseFully(edited, new Date(view.record.started.at)).findings).toMatchObject([{ id: 'cache-refuses-writes' }]);
 });

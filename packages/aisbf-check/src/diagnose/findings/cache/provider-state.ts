@@ -30,7 +30,7 @@ export const providerStateNotShared = {
   detect: {
     component: 'cluster',
     codes: ['no-provider-state'],
-    when: ({ view }) => !view.cells.some(failsWith('disabled-ignored')),
+    when: ({ view }) => !view.cases.some(failsWith('disabled-ignored')),
     suspects: () => [settingSuspect('cache.type')],
     facts: ({ failures }) => [
       ...reasonsOf(failures),

@@ -11,7 +11,7 @@ const redisErrorFact = (failures: readonly JudgedCase[]): string | undefined =>
   factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`;
 
 /** A Redis that refuses or loses keys may lack the providers' state, although the nodes are set to keep it there. */
-const missingProviderState = (view: RunView): readonly JudgedCase[] => view.cells.filter(failsWith('no-provider-state'));
+const missingProviderState = (view: RunView): readonly JudgedCase[] => view.cases.filter(failsWith('no-provider-state'));
 
 /** Vanished keys are an effect too: a full Redis evicts keys, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [

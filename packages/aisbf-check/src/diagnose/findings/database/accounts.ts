@@ -30,7 +30,7 @@ const isLoginRejected = (testCase: JudgedCase): boolean => hasErrorClass(testCas
 
 /** True if MySQL rejects this tool's login too, and ran no statement. Two accounts rarely break at once, so the server has changed. */
 function rejectsEveryAccount(view: RunView): boolean {
-  const isOwnLoginRejected = view.cells.some((testCase) => isLoginRejected(testCase) && dataFieldIs(testCase, 'setting', 'mysql.url'));
+  const isOwnLoginRejected = view.cases.some((testCase) => isLoginRejected(testCase) && dataFieldIs(testCase, 'setting', 'mysql.url'));
   return isOwnLoginRejected && !isMysqlServing(view);
 }
 
@@ -40,7 +40,7 @@ const failedWrites = ({ view, cases }: Match): readonly JudgedCase[] =>
 function quotedRejections({ view, failures, suspects }: Match): readonly JudgedCase[] {
   // Only the variant `since-restart` can match the whole cluster. Its failures are missing rows, and not rejected logins.
   if (suspects.includes(wholeClusterSuspect)) return nodesAccountProbes(view);
-  return rejectsEveryAccount(view) ? view.cells.filter(isMysqlAccessError) : failures;
+  return rejectsEveryAccount(view) ? view.cases.filter(isMysqlAccessError) : failures;
 }
 
 /** True if MySQL says that it requires TLS, or if it accepted the account only when this run retried with TLS. */

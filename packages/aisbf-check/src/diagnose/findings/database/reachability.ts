@@ -33,7 +33,7 @@ import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from
 import { suggestDoctor } from '../next-commands.js';
 
 const mishandlesMadeUpToken = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'unexpected-status') && testCase.cell.part?.startsWith('wrong-token') === true;
+  failedWith(testCase, 'unexpected-status') && testCase.test.part?.startsWith('wrong-token') === true;
 
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
@@ -58,9 +58,9 @@ const serverSaid =
 
 /** True for a server error in a test case with a user's token or without an identity. A node looks up even a made-up token in MySQL. */
 const isFailedTokenLookUp = (testCase: JudgedCase, view: RunView): boolean =>
-  isServerError(testCase) && (isUserCase(view, testCase) || testCase.cell.identity === undefined);
+  isServerError(testCase) && (isUserCase(view, testCase) || testCase.test.identity === undefined);
 
-const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'identities') && testCase.cell.part === 'wrong-token';
+const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'identities') && testCase.test.part === 'wrong-token';
 
 /** True if the node was sent both user tokens and made-up tokens, and served none of these requests. */
 const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
@@ -84,24 +84,24 @@ const failsOrIsBlocked = (testCase: JudgedCase): boolean => failsOrHangs(testCas
 const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
 
 function resendTokenProbe({ view, failures }: Match): string | undefined {
-  const { node, identity } = userTokenProbes(view, failures)[0]?.cell ?? {};
+  const { node, identity } = userTokenProbes(view, failures)[0]?.test ?? {};
   return node === undefined || identity === undefined ? undefined : identityProbeCommand(view, node, identity);
 }
 
 function userRequestsFact(view: RunView): string | undefined {
   if (userCasesIfNonePassed(view).length > 0) return 'user requests also fail on the nodes';
-  const servesUsers = userTokenProbes(view, view.cells).some(isPassedCase);
+  const servesUsers = userTokenProbes(view, view.cases).some(isPassedCase);
   return factIf(servesUsers, 'nodes still serve users, so the cause may be the link from this machine to MySQL');
 }
 
 /** True if MySQL never responded here, and a node served a user after that was first seen. A node looks up a user's token for every request. */
 function servesUsersMeanwhile({ view, failures }: Match): boolean {
-  if (isMysqlServing(view) || !userTokenProbes(view, view.cells).some(isPassedCase)) return false;
+  if (isMysqlServing(view) || !userTokenProbes(view, view.cases).some(isPassedCase)) return false;
   const firstFailureMs = Math.min(...failures.flatMap((testCase) => requestEndTimesOf(view, testCase)));
-  const servedToUsers = view.cells
+  const servedToUsers = view.cases
     .filter((testCase) => isDirect(testCase) && isUserCase(view, testCase) && isPassedCase(testCase))
     .filter((testCase) => isTokenProbe(testCase) || isChat(testCase));
-  return servedToUsers.some(({ verdict: { evidence } }) => (view.seen.get(evidence[0] ?? '')?.atMs ?? 0) > firstFailureMs);
+  return servedToUsers.some(({ result: { evidence } }) => (view.responses.get(evidence[0] ?? '')?.atMs ?? 0) > firstFailureMs);
 }
 
 const BLOCKED_FROM_HERE: PossibleCause = {
@@ -217,8 +217,8 @@ export const nodeCannotReachDatabase = {
     where: isFailedTokenLookUp,
     when: (match) =>
       failsEveryTokenLookUp(match) &&
-      userTokenProbes(match.view, match.view.cells).some(isPassedCase) &&
-      !match.view.cells.some(isUnreachableFromHere) &&
+      userTokenProbes(match.view, match.view.cases).some(isPassedCase) &&
+      !match.view.cases.some(isUnreachableFromHere) &&
       // The health endpoint and GET / need no database. If they fail too, the database is not the cause.
       !match.cases.some((testCase) => isOfCheck(testCase, 'node-health') && failedWith(testCase, 'unexpected-status')),
     explains: (match) => [
@@ -250,9 +250,9 @@ export const noNodeReachesDatabase = {
     when(match) {
       const { view } = match;
       if (!failsEveryTokenLookUp(match) && !failsOnlyUserTokens(match)) return false;
-      const madeUp = view.cells.filter((testCase) => isMadeUpTokenProbe(testCase) && !dataFieldIs(testCase, 'because', 'waited-too-long'));
-      const lookUps = [...userTokenProbes(view, view.cells), ...madeUp];
-      const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cells.some(isUnreachableFromHere);
+      const madeUp = view.cases.filter((testCase) => isMadeUpTokenProbe(testCase) && !dataFieldIs(testCase, 'because', 'waited-too-long'));
+      const lookUps = [...userTokenProbes(view, view.cases), ...madeUp];
+      const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cases.some(isUnreachableFromHere);
       return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
     },
     combine: true,
@@ -260,7 +260,7 @@ export const noNodeReachesDatabase = {
     explains: (match) => [
       ...match.cases.filter(failsOrIsBlocked),
       ...casesWithoutPeerNodes(match.view),
-      ...match.view.cells.filter((testCase) => (!hasNode(testCase) && failsOrIsBlocked(testCase)) || failedWith(testCase, 'login-failed')),
+      ...match.view.cases.filter((testCase) => (!hasNode(testCase) && failsOrIsBlocked(testCase)) || failedWith(testCase, 'login-failed')),
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],

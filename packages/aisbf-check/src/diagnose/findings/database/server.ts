@@ -226,7 +226,7 @@ export const databaseSlow = {
   variants: {
     writes: {
       when: someFailureHasCode('slow-writes'),
-      facts: ({ failures }) => failures.map(({ verdict }) => verdict.reason),
+      facts: ({ failures }) => failures.map(({ result }) => result.reason),
       title: 'The shared MySQL is slow to write, and every chat is slow',
       severity: 'warning',
       firstCheck:
@@ -274,7 +274,7 @@ export const databaseTableLocked = {
     ],
     facts({ view, failures }) {
       const releasedLocks = failures.filter(failsWith('lock-released'));
-      const releasedLocksFact = joinDistinct(releasedLocks, ({ verdict }) => verdict.reason);
+      const releasedLocksFact = joinDistinct(releasedLocks, ({ result }) => result.reason);
       return [mysqlSaid(failures), releasedLocksFact ?? 'other statements from this machine get a response', failedLookUpsFact(view)];
     },
     next: suggestSql('SHOW FULL PROCESSLIST'),

@@ -38,7 +38,7 @@ const identifyServer = suggestSql(
 );
 
 /** True if the nodes' MySQL account sees several AISBF schemas. That fault has a finding of its own. */
-const seesSeveralSchemas = (view: RunView): boolean => view.cells.some(failsWith('schema-visible-twice'));
+const seesSeveralSchemas = (view: RunView): boolean => view.cases.some(failsWith('schema-visible-twice'));
 
 /** True if the node knows tokens that existed before the run, as a node on a copy of the database does. */
 const knowsOldTokens = (testCase: JudgedCase): boolean => dataFlag(testCase, 'knowsDeclaredToken');
@@ -70,10 +70,10 @@ const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.som
 /** A token that was created in a dashboard with another database is unknown to every node. */
 function isEffectOfOtherDashboard(view: RunView, testCase: JudgedCase): boolean {
   const isUnknownEverywhere = (identity: string | undefined): boolean => {
-    const probes = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === identity);
+    const probes = tokenAcceptanceCases(view).filter(({ test }) => test.identity === identity);
     return probes.length > 0 && probes.every((probe) => isUserTokenUnknown(view, probe));
   };
-  const { identity, check, entry } = testCase.cell;
+  const { identity, check, entry } = testCase.test;
   if (check === 'dashboard-session') return entry === 'balancer';
   if (identity !== undefined) return isUnknownEverywhere(identity);
   return dataString(testCase, 'chat') === 'refused' || (isBlockedByOtherFailure(testCase) && check === 'shared-cache');
@@ -140,7 +140,7 @@ export const noNodeUsesTheDatabase = {
     facts: (match) => [
       ...missingRowFacts(match),
       factIf(
-        match.view.cells.some((testCase) => testCase.cell.part === 'schema' && isFailedCase(testCase)),
+        match.view.cases.some((testCase) => testCase.test.part === 'schema' && isFailedCase(testCase)),
         'tables that a node creates at startup are missing from the declared database',
       ),
     ],
@@ -206,11 +206,11 @@ export const dashboardOnAnotherDatabase = {
     codes: ['dashboard-elsewhere'],
     where: (testCase) => !hasDataField(testCase, 'upstreams'),
     suspects: () => [settingSuspect('database of the dashboard')],
-    explains: ({ view }) => view.cells.filter((testCase) => isEffectOfOtherDashboard(view, testCase)),
+    explains: ({ view }) => view.cases.filter((testCase) => isEffectOfOtherDashboard(view, testCase)),
     facts: ({ view, failures }) => [
       ...reasonsOf(failures),
       'the same request to a node leaves its row there',
-      factIfDefined`the nodes do not know the token of ${identityNames(view.cells.filter((testCase) => isRejectedUserToken(view, testCase)))}, as if it was created in that dashboard`,
+      factIfDefined`the nodes do not know the token of ${identityNames(view.cases.filter((testCase) => isRejectedUserToken(view, testCase)))}, as if it was created in that dashboard`,
     ],
   },
 } as const satisfies FindingDefinition;

@@ -15,14 +15,14 @@ const isAboutRevokedToken = (testCase: JudgedCase): boolean =>
 function lateChangeFact(testCase: JudgedCase, changedItem: 'token' | 'rotation'): string | undefined {
   const seconds = highestInSeconds(testCase, 'withinMs');
   const change = dataString(testCase, 'change')?.replaceAll('-', ' ');
-  return factIfDefined`${testCase.cell.node} did not show within ${seconds} s that a ${changedItem} was ${change}`;
+  return factIfDefined`${testCase.test.node} did not show within ${seconds} s that a ${changedItem} was ${change}`;
 }
 
 /** True if a node reported a change as made, but the change did not reach the database. */
 const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
 
 const unstoredChangeFact = (testCase: JudgedCase): string | undefined =>
-  factIfDefined`${testCase.cell.node} reported a rotation as ${dataString(testCase, 'change')}, but the declared database does not show it`;
+  factIfDefined`${testCase.test.node} reported a rotation as ${dataString(testCase, 'change')}, but the declared database does not show it`;
 
 function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
   const [tokenFailures, rotationFailures] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));
@@ -47,8 +47,8 @@ function showsStaleConfiguration(testCase: JudgedCase, view: RunView): boolean {
 
 function effectsOfStaleConfiguration(match: Match): readonly JudgedCase[] {
   const { failures, cases, isOnEveryNode } = match;
-  const identities = new Set(failures.map(({ cell }) => cell.identity));
-  const casesOfAffectedUsers = cases.filter(({ cell }) => identities.has(cell.identity));
+  const identities = new Set(failures.map(({ test }) => test.identity));
+  const casesOfAffectedUsers = cases.filter(({ test }) => identities.has(test.identity));
   return [
     ...(failures.some(isChat)
       ? casesOfAffectedUsers.filter((testCase) => isUnknownUserRoute(testCase) || isBlockedByOtherFailure(testCase))
@@ -130,8 +130,8 @@ export const nodeStaleUserConfig = {
     facts({ failures }) {
       const [chats, listings] = partition(failures, isChat);
       return [
-        factIfDefined`listings that differ from the database: ${joinDistinct(listings, ({ cell }) => cell.part)}`,
-        factIfDefined`user routes missing on ${joinDistinct(chats, ({ cell }) => cell.node)}: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
+        factIfDefined`listings that differ from the database: ${joinDistinct(listings, ({ test }) => test.part)}`,
+        factIfDefined`user routes missing on ${joinDistinct(chats, ({ test }) => test.node)}: ${joinDistinct(chats, ({ test }) => test.route)}`,
       ];
     },
   },

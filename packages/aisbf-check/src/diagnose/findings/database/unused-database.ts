@@ -10,7 +10,7 @@ export const missesSharedRow = (testCase: JudgedCase): boolean =>
 
 /** True if the test case was run on a node whose responses can show which database it uses. */
 export function canShowDatabase(testCase: JudgedCase, view: RunView): boolean {
-  const { status } = testCase.verdict;
+  const { status } = testCase.result;
   const wasRun = status !== 'not-evaluated' && status !== 'not-applicable';
   return isOnTokenCheckingNode(view, testCase) && wasRun;
 }
@@ -19,7 +19,7 @@ export function canShowDatabase(testCase: JudgedCase, view: RunView): boolean {
 const VISIBLE_SCHEMAS_PART = 'visible';
 
 export const nodesAccountProbes = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter(({ cell }) => cell.part === VISIBLE_SCHEMAS_PART);
+  view.cases.filter(({ test }) => test.part === VISIBLE_SCHEMAS_PART);
 
 export const isNodesAccountRejected = (view: RunView): boolean => nodesAccountProbes(view).some((probe) => isAccessError(probe));
 
@@ -30,7 +30,7 @@ export const unusedDatabaseDetection: Detection = {
   comparable: canShowDatabase,
   // If nodes reject users, the requests through the balancer fail too.
   explains({ view }) {
-    const allTestCases = view.cells;
+    const allTestCases = view.cases;
     const rejectsUsers = allTestCases.some((testCase) => isUserTokenUnknown(view, testCase));
     return allTestCases.filter(
       (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),

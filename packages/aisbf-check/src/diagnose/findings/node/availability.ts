@@ -38,7 +38,7 @@ const OUTAGE_CAUSES: Wording['likely'] = [
 const DEPLOYMENT_ADVICE =
   'Check whether {suspects} restarted during the run, and why. A deployment looks the same; if one was running, run again after it.';
 
-const outagesIn = memoizePerObject((view: RunView) => view.cells.filter((testCase) => dataFieldIs(testCase, 'pattern', 'outages')));
+const outagesIn = memoizePerObject((view: RunView) => view.cases.filter((testCase) => dataFieldIs(testCase, 'pattern', 'outages')));
 
 function goDownInTurn(view: RunView): boolean {
   // The end of a test case's first request serves as the start of the outage.
@@ -63,9 +63,9 @@ function effectsOfOutages(match: Match): readonly JudgedCase[] {
   const { view, cases, isOnEveryNode } = match;
   return [
     ...[...cases, ...casesServedByNodes(match)].filter(failsWith('no-answer')),
-    ...view.cells.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servingNodeOf(testCase))),
+    ...view.cases.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servingNodeOf(testCase))),
     ...effectsOfLostRequests(match),
-    ...(isOnEveryNode ? view.cells.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
+    ...(isOnEveryNode ? view.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
     // During a rolling update, the nodes are expected to run different versions.
     ...(isRollingUpdate(match) ? casesOfCheck(view, 'same-version').filter(isFailedCase) : []),
   ];
@@ -141,7 +141,7 @@ export const nodeComesAndGoes = {
         const lostRequests = joinDistinct(testCase, 'lost');
         const allRequests = joinDistinct(testCase, 'of');
         const periods = highestWithUnit(testCase, 'outages', 'period');
-        return factIfDefined`${lostRequests} of ${allRequests} requests to ${testCase.cell.node} got no connection, in ${periods}`;
+        return factIfDefined`${lostRequests} of ${allRequests} requests to ${testCase.test.node} got no connection, in ${periods}`;
       }),
     next: ({ view, nodes: [node = ''] }) => nodeLoopCommand(view, node),
     comparedWith: 'same-checks',

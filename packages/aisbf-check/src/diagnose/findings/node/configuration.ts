@@ -26,7 +26,7 @@ function describeSkew(testCase: JudgedCase): string {
 const skewFacts = ({ failures }: Match) =>
   failures.map((testCase) => {
     // The clock belongs to a node or to a store. For a store, `part` is `mysql` or `redis`.
-    const { node, part } = testCase.cell;
+    const { node, part } = testCase.test;
     const referenceClocks = joinDistinct(testCase, 'against');
     return factIfDefined`according to the time it reports, ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
   });
@@ -46,7 +46,7 @@ function unprobedNeighboursFact({ view }: Match): string | undefined {
 /** True if the node got a token in a request that was sent without one. AISBF has different errors for a missing and an unknown token. */
 const getsTokenFromProxy = ({ view, cases }: Match): boolean =>
   cases
-    .filter((testCase) => isOfCheck(testCase, 'identities') && testCase.cell.part === 'no-token')
+    .filter((testCase) => isOfCheck(testCase, 'identities') && testCase.test.part === 'no-token')
     .some((testCase) => hasRefusal(testCase, 'unknown-token') && passesOnSomeNode(view, testCase));
 
 export const nodeConfigDiffers = {
@@ -228,8 +228,8 @@ export const clockSkew = {
   },
   values: { skew: listFromFailures(describeSkew) },
   variants: {
-    redis: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'redis'), layer: 'cache' },
-    mysql: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'mysql'), layer: 'database' },
+    redis: { when: ({ failures }) => failures.some(({ test }) => test.part === 'redis'), layer: 'cache' },
+    mysql: { when: ({ failures }) => failures.some(({ test }) => test.part === 'mysql'), layer: 'database' },
     tie: {
       detect: {
         component: 'node-or-store',

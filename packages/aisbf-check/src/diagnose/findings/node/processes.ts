@@ -39,7 +39,7 @@ const TIME_AND_LOAD_PATTERNS: readonly (PatternName | undefined)[] = ['outages',
 function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
   if (TIME_AND_LOAD_PATTERNS.includes(nodePatternOf(view, testCase))) return true;
   const failureOrigins = failureOriginsIn(requestSeriesOfRun(view));
-  return failureOrigins.some(({ site: [from, to] }) => from.id === testCase.cell.node && to?.kind === 'store');
+  return failureOrigins.some(({ site: [from, to] }) => from.id === testCase.test.node && to?.kind === 'store');
 }
 
 const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
@@ -252,9 +252,9 @@ export const nodesAreOneProcess = {
     combine: true,
     // There are 2 side effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
     explains: ({ view, nodes }) => [
-      ...view.cells.filter((testCase) => dataFieldIs(testCase, 'because', 'one-process')),
+      ...view.cases.filter((testCase) => dataFieldIs(testCase, 'because', 'one-process')),
       ...balancerReachCases(view).filter(
-        (testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.cell.node ?? ''),
+        (testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.test.node ?? ''),
       ),
     ],
     facts: ({ failures }) => [

@@ -35,7 +35,7 @@ const isRefusedWith =
 
 const allSizeCases = ({ view }: Match): readonly JudgedCase[] => casesOfCheck(view, 'request-size');
 
-const endlessResponses = ({ view: { cells } }: Match): readonly JudgedCase[] => cells.filter(failsWith('too-long'));
+const endlessResponses = ({ view: { cases } }: Match): readonly JudgedCase[] => cases.filter(failsWith('too-long'));
 
 const MAX_QUOTED_MESSAGES = 3;
 
@@ -45,9 +45,9 @@ const endlessEvidence: Explanation = {
     return firstDistinctLines(MAX_QUOTED_MESSAGES, messages);
   },
   next({ view, failures }) {
-    const requests = failures.flatMap(({ verdict }) => {
-      const [firstRequestKey = ''] = verdict.evidence;
-      const { question } = view.seen.get(firstRequestKey) ?? {};
+    const requests = failures.flatMap(({ result }) => {
+      const [firstRequestKey = ''] = result.evidence;
+      const { question } = view.responses.get(firstRequestKey) ?? {};
       return question ?? [];
     });
     // Only a GET request is suggested, because a chat costs money.
@@ -247,7 +247,7 @@ export const nodeLongResponsesStall = {
         const lostResponses = highestWithUnit(testCase, 'lost', 'response');
         const stalledBytes = joinDistinct(testCase, 'stalledBytes');
         const arrivedBytes = joinDistinct(testCase, 'arrivedBytes');
-        return factIfDefined`${lostResponses} from ${testCase.cell.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
+        return factIfDefined`${lostResponses} from ${testCase.test.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
       }),
     next: ({ view, nodes: [node = ''] }) => longResponseCommand(view, node),
     comparedWith: 'same-checks',

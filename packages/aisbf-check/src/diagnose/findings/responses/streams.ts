@@ -18,7 +18,7 @@ const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
   passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
 
 function relayedByBalancer(view: RunView, hasSameFailure: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
-  return view.cells.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
+  return view.cases.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
 }
 
 /** `spreadMs` is the time over which the chunks of the stream arrived. `elsewhereMs`, used below, is that time on the nodes that serve as reference. */
@@ -33,7 +33,7 @@ function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
 function describeCompleteStream({ view, failures }: Match): readonly string[] {
   const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(isPassedCase) ?? []);
   const descriptions = passingCases.map(
-    (testCase) => factIfDefined`${testCase.cell.node} sent a complete stream of ${joinDistinct(testCase, 'pieces')} chunks`,
+    (testCase) => factIfDefined`${testCase.test.node} sent a complete stream of ${joinDistinct(testCase, 'pieces')} chunks`,
   );
   return firstDistinctLines(1, descriptions);
 }
@@ -43,7 +43,7 @@ const isCompressed = (testCase: JudgedCase): boolean => dataString(testCase, 'en
 /** The cluster file says that applications stream. */
 const needsStreams = ({ view: { ctx }, failures }: Match): boolean =>
   ctx.cluster.routes.some(({ expect }) => expect.streaming === true) ||
-  (failures.some(({ cell }) => testsSpecStreams(cell)) && streamingSpecs(ctx.cluster).some(({ severity }) => severity !== 'warning'));
+  (failures.some(({ test }) => testsSpecStreams(test)) && streamingSpecs(ctx.cluster).some(({ severity }) => severity !== 'warning'));
 
 const BY_COMPRESSION = {
   when: ({ failures }: Match) => failures.some(isCompressed),
@@ -120,7 +120,7 @@ export const nodeBuffersStreams = {
         MAX_NODE_EXAMPLES,
         failures.map(
           (testCase) =>
-            factIfDefined`on ${testCase.cell.node}, ${describeBufferedStream(testCase)}; on other nodes, it was spread over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+            factIfDefined`on ${testCase.test.node}, ${describeBufferedStream(testCase)}; on other nodes, it was spread over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
         ),
       ),
     next: suggestResendingChat,
@@ -181,7 +181,7 @@ export const nodeCutsStreams = {
     facts: (match) => [
       ...firstDistinctLines(
         MAX_NODE_EXAMPLES,
-        match.failures.map((testCase) => `on ${testCase.cell.node}, ${describeTruncatedStream(match.view, testCase)}`),
+        match.failures.map((testCase) => `on ${testCase.test.node}, ${describeTruncatedStream(match.view, testCase)}`),
       ),
       ...describeCompleteStream(match),
     ],

@@ -84,7 +84,7 @@ function storeCorrelationFinding(view: RunView, { level }: Suspect, { rivals }: 
   return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
-const failedChecksOf = ({ cells }: Attribution): readonly string[] => unique(cells.map((testCase) => testCase.cell.check));
+const failedChecksOf = ({ cases }: Attribution): readonly string[] => unique(cases.map((testCase) => testCase.test.check));
 
 const MAX_CHECKS_IN_TITLE = 3;
 
@@ -106,22 +106,22 @@ function asServerError(finding: NamedFinding): NamedFinding {
   }
 }
 
-function areServerErrors(view: RunView, { cells }: Attribution): boolean {
-  const failures = cells.filter(isFailedCase);
+function areServerErrors(view: RunView, { cases }: Attribution): boolean {
+  const failures = cases.filter(isFailedCase);
   return failures.length > 0 && errorResponsesOf(view, failures).filter(isBareServerError).length === failures.length;
 }
 
 /** If all failures of the blamed routes used one provider that completed no chat, the run cannot tell the routes from that provider. */
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
-  const { culprits, cells, rivals, kind } = attribution;
+  const { culprits, cases, rivals, kind } = attribution;
   if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
-  const [provider, ...otherProviders] = unique(cells.filter(isFailedCase).map(({ factors }) => factors.provider));
+  const [provider, ...otherProviders] = unique(cases.filter(isFailedCase).map(({ factors }) => factors.provider));
   const usedOneProvider = provider !== undefined && otherProviders.length === 0;
   const hasProviderRival = rivals.flat().some(({ factor }) => factor === 'provider');
   if (!usedOneProvider || hasProviderRival) return attribution;
   const isCompletedByProvider = (testCase: JudgedCase): boolean =>
     isChat(testCase) && isPassedCase(testCase) && (testCase.factors.provider ?? dataString(testCase, 'servedProvider')) === provider;
-  if (view.cells.some(isCompletedByProvider)) return attribution;
+  if (view.cases.some(isCompletedByProvider)) return attribution;
   return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
 }
 
@@ -130,23 +130,23 @@ function findingOf(view: RunView, attribution: Attribution): NamedFinding {
   if (attribution.kind === 'everything')
     return {
       id: 'everything-fails',
-      variant: attribution.cells.every(failsWith('no-answer')) ? 'no-response' : undefined,
+      variant: attribution.cases.every(failsWith('no-answer')) ? 'no-response' : undefined,
       values: { checks },
     };
   const [first] = attribution.culprits;
   if (first?.factor === 'store') return storeCorrelationFinding(view, first, attribution);
   const factor = countedFactors.find((one) => one === first?.factor);
   if (factor !== undefined) return correlationFinding(attribution, factor);
-  const count = attribution.cells.length;
+  const count = attribution.cases.length;
   return count === 1
     ? { id: 'unattributed', variant: 'one-failure', values: { checks } }
     : { id: 'unattributed', values: { checks, count } };
 }
 
 /** Returns the reasons of the failures that cannot be random, one for each result code. */
-function definiteReasonsOf({ cells }: Attribution): readonly string[] {
-  const definiteFailures = cells.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
-  return uniqBy(definiteFailures, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
+function definiteReasonsOf({ cases }: Attribution): readonly string[] {
+  const definiteFailures = cases.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.result.reason !== '');
+  return uniqBy(definiteFailures, ({ result }) => result.code).map(({ result }) => result.reason);
 }
 
 const describePossiblyAffected = ({ doubtful }: Attribution): readonly string[] =>
@@ -164,7 +164,7 @@ export function attributedClaim(view: RunView, initialAttribution: Attribution):
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,
     facts: [...definiteReasonsOf(attribution), ...describePossiblyAffected(attribution)],
-    explains: attribution.cells,
+    explains: attribution.cases,
     comparedWith: 'same-checks',
     attribution: attribution.kind,
     rivals: attribution.rivals,

@@ -11,17 +11,17 @@ const failsByChance = (id: string): boolean => createHash('sha256').update(id).d
 /** Builds test cases for every node, route and identity, of which a third fail at random, and counts the reads of their fields. */
 function scattered(nodes: number) {
   const looked = { times: 0 };
-  const cells = Array.from({ length: nodes }, (_, node) => node).flatMap((node) =>
+  const cases = Array.from({ length: nodes }, (_, node) => node).flatMap((node) =>
     ['ann', 'ben', 'eve'].flatMap((identity) =>
       ['quick', 'long', 'cheap'].map((route): JudgedCase => {
         const testCase = { check: 'route-matrix', node: `n${node}`, identity, route, entry: 'direct' as const };
         const id = caseId(testCase);
-        const verdict = failsByChance(id) ? fail('unexpected-content', 'the chat failed') : pass('the chat completed', []);
+        const result = failsByChance(id) ? fail('unexpected-content', 'the chat failed') : pass('the chat completed', []);
         return {
           id,
           factors: { ...testCase },
-          verdict,
-          get cell() {
+          result,
+          get test() {
             looked.times += 1;
             return testCase;
           },
@@ -29,13 +29,13 @@ function scattered(nodes: number) {
       }),
     ),
   );
-  return { cells, looked };
+  return { cases, looked };
 }
 
 test('attributing twice as many randomly failing test cases takes at most twice the work', () => {
   const work = (nodes: number): number => {
-    const { cells, looked } = scattered(nodes);
-    expect(attributeRemainder(cells).map(({ kind }) => kind)).toEqual(['unattributed']);
+    const { cases, looked } = scattered(nodes);
+    expect(attributeRemainder(cases).map(({ kind }) => kind)).toEqual(['unattributed']);
     return looked.times;
   };
   const [once, twice] = [work(40), work(80)];

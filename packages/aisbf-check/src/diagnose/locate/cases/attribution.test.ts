@@ -8,7 +8,7 @@ import { diagnoseFully } from '../../diagnose.js';
 const now = new Date('2026-05-05T12:00:00Z');
 const { view } = diagnosed(healthy());
 const find = (...given: readonly Given[]) => diagnoseFully(withResults(view, given), now).findings;
-const count = (cases: Cases): number => view.cells.filter(({ cell }) => at(cases)(cell)).length;
+const count = (cases: Cases): number => view.cases.filter(({ test }) => at(cases)(test)).length;
 const allOf = (cases: Cases) => ({ failed: count(cases), of: count(cases) });
 const odd = 'unexpected-content';
 const chats = { check: 'route-matrix', entry: 'direct' } as const;
@@ -38,7 +38,7 @@ describe('a failure that no rule explains', () => {
 
   it('is ambiguous if two failures could be random', () => {
     // Whether the balancer gave that node such a chat too differs from one recording to the next.
-    const direct = { ...view, cells: view.cells.filter(({ cell }) => cell.route !== 'support-private' || cell.entry === 'direct') };
+    const direct = { ...view, cases: view.cases.filter(({ test }) => test.route !== 'support-private' || test.entry === 'direct') };
     const [finding] = diagnoseFully(
       withResults(direct, [failing({ ...chats, node: 'aisbf-3', route: 'support-private' }, odd)]),
       now,
@@ -63,8 +63,8 @@ describe('a failure that no rule explains', () => {
   it('is attributed to a level that fails only sometimes, and the passes are counted', () => {
     // Chats through the balancer count for the node that served them.
     const served = (...nodes: readonly string[]) =>
-      view.cells.filter(
-        ({ cell, verdict }) => cell.check === 'route-matrix' && nodes.includes(cell.node ?? String(verdict.data['servedNode'])),
+      view.cases.filter(
+        ({ test, result }) => test.check === 'route-matrix' && nodes.includes(test.node ?? String(result.data['servedNode'])),
       ).length;
     const some = { ...chats, node: 'aisbf-3', route: ['chat-default', 'support-private', 'coding-default', 'alice-own', 'bob-own'] };
     const [finding, ...more] = find(failing(some, 'not-declared'));

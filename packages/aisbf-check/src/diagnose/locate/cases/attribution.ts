@@ -20,7 +20,7 @@ export interface Attribution {
   readonly rivals: readonly (readonly Suspect[])[];
   /** The suspects whose membership in a failing group is uncertain. */
   readonly doubtful: readonly Suspect[];
-  readonly cells: readonly JudgedCase[];
+  readonly cases: readonly JudgedCase[];
 }
 
 /**
@@ -45,7 +45,7 @@ function alternativesOf(
  */
 function likeliestFirst(alternatives: readonly (readonly Suspect[])[], cases: readonly JudgedCase[]): readonly (readonly Suspect[])[] {
   const [first = []] = alternatives;
-  const reachedProvider = cases.every((testCase) => isProviderCode(testCase.verdict.code) || isBlockedByCooldown(testCase));
+  const reachedProvider = cases.every((testCase) => isProviderCode(testCase.result.code) || isBlockedByCooldown(testCase));
   if (!first.some(({ factor }) => factor === 'route') || !reachedProvider) return alternatives;
   const otherSuspects = first.filter(({ factor }) => factor !== 'route');
   const likelier = alternatives.find(
@@ -62,15 +62,15 @@ const isEverything = (suspects: readonly Suspect[]): boolean => suspects.some(({
 /** The lowest failure rate that counts as "everything fails". Below it, failures without a component stay unattributed. */
 const MIN_TOTAL_FAILURE_RATE = 0.95;
 
-function attributionOf(located: Located<ComparedFactor>, cells: readonly JudgedCase[], storesOf: StoresOf): Attribution {
+function attributionOf(located: Located<ComparedFactor>, cases: readonly JudgedCase[], storesOf: StoresOf): Attribution {
   const { kind, doubtful, rate } = located;
-  const suspectsOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cells, storesOf);
-  const [culprits = [], ...rivals] = likeliestFirst(alternativesOf(located, suspectsOf), cells);
+  const suspectsOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cases, storesOf);
+  const [culprits = [], ...rivals] = likeliestFirst(alternativesOf(located, suspectsOf), cases);
   const blamesComponent = located.cause.some(isComponent);
   // A single wrong response may be random, even if it is the only one of its check.
-  const isSingleRandomFailure = cells.length === 1 && cells.every(mayBeChance);
-  if (kind === 'unattributed') return unattributed(cells);
-  if (!blamesComponent && (isSingleRandomFailure || rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cells);
+  const isSingleRandomFailure = cases.length === 1 && cases.every(mayBeChance);
+  if (kind === 'unattributed') return unattributed(cases);
+  if (!blamesComponent && (isSingleRandomFailure || rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cases);
   // The engine reports "everything" if all compared test cases fail. If those test cases share one component, that component is blamed.
   const kindForComponent = kind === 'everything' ? 'attributed' : kind;
   return {
@@ -78,16 +78,16 @@ function attributionOf(located: Located<ComparedFactor>, cells: readonly JudgedC
     culprits,
     rivals,
     doubtful: doubtful.length === 0 ? [] : suspectsOf(doubtful),
-    cells,
+    cases,
   };
 }
 
-const unattributed = (cells: readonly JudgedCase[]): Attribution => ({
+const unattributed = (cases: readonly JudgedCase[]): Attribution => ({
   kind: 'unattributed',
   culprits: [],
   rivals: [],
   doubtful: [],
-  cells,
+  cases,
 });
 
 /** Merges attributions with the same suspects. The engine reports a cause that affects only some checks once for each check. */
@@ -96,7 +96,7 @@ export function mergeBySuspects(attributions: readonly Attribution[]): readonly 
   for (const attribution of attributions) {
     const key = JSON.stringify(attribution.culprits);
     const earlier = bySuspects.get(key);
-    bySuspects.set(key, earlier === undefined ? attribution : { ...earlier, cells: unique([...earlier.cells, ...attribution.cells]) });
+    bySuspects.set(key, earlier === undefined ? attribution : { ...earlier, cases: unique([...earlier.cases, ...attribution.cases]) });
   }
   return [...bySuspects.values()];
 }
@@ -111,23 +111,23 @@ function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<
     culprits: [WHOLE_CLUSTER_SUSPECT],
     rivals: [],
     doubtful: [],
-    cells: unique(nodeAttributions.flatMap(({ cells }) => cells)),
+    cases: unique(nodeAttributions.flatMap(({ cases }) => cases)),
   };
   return [wholeCluster, ...attributions.filter((one) => !nodeAttributions.includes(one))];
 }
 
 /** Adds to each attribution the unattributed failures that come from the same response. Several checks may evaluate one response. */
 function withSameResponses(found: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
-  const attributedCases = new Set(found.flatMap((one) => one.cells));
+  const attributedCases = new Set(found.flatMap((one) => one.cases));
   const unattributedByResponse = groupedBy(
     cases.filter((testCase) => isFailure(testCase) && !attributedCases.has(testCase)),
-    ({ verdict }) => verdict.evidence[0],
+    ({ result }) => result.evidence[0],
   );
   return found.map((attribution) => ({
     ...attribution,
-    cells: unique([
-      ...attribution.cells,
-      ...attribution.cells.flatMap(({ verdict }) => unattributedByResponse.get(verdict.evidence[0] ?? '') ?? []),
+    cases: unique([
+      ...attribution.cases,
+      ...attribution.cases.flatMap(({ result }) => unattributedByResponse.get(result.evidence[0] ?? '') ?? []),
     ]),
   }));
 }
@@ -147,22 +147,22 @@ const blamesOnlyStore = ({ culprits: [first, ...more] }: Attribution): boolean =
  */
 function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
   const result = [...attributions];
-  const failsWithoutNode = ({ cells }: Attribution): boolean => cells.some((testCase) => servingNodeOf(testCase) === undefined);
+  const failsWithoutNode = ({ cases }: Attribution): boolean => cases.some((testCase) => servingNodeOf(testCase) === undefined);
   for (const store of attributions.filter((attribution) => blamesOnlyStore(attribution) && failsWithoutNode(attribution))) {
-    const nodes = new Set(store.cells.flatMap((testCase) => servingNodeOf(testCase) ?? []));
+    const nodes = new Set(store.cases.flatMap((testCase) => servingNodeOf(testCase) ?? []));
     if (nodes.size === 1) continue;
     const hasSeveralNodes = nodes.size > 1;
     const storeName = store.culprits[0]?.level;
     const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === storeName);
-    const failsOnlyAtStore = ({ cells }: Attribution): boolean => cells.every(needsStore);
+    const failsOnlyAtStore = ({ cases }: Attribution): boolean => cases.every(needsStore);
     const nodeAttributions = result
       .filter(({ culprits }) => culprits.some(({ factor }) => factor === 'node'))
-      .filter((attribution) => (hasSeveralNodes ? failsOnlyAtStore(attribution) : attribution.cells.some(needsStore)));
+      .filter((attribution) => (hasSeveralNodes ? failsOnlyAtStore(attribution) : attribution.cases.some(needsStore)));
     const canAbsorbStore = (attribution: Attribution): boolean => attribution.culprits.length === 1 || !failsOnlyAtStore(attribution);
     const faultyNode = hasSeveralNodes ? undefined : nodeAttributions.find(canAbsorbStore);
     const kept = faultyNode ?? store;
     const absorbed = faultyNode === undefined ? nodeAttributions : [store];
-    result[result.indexOf(kept)] = { ...kept, cells: unique([kept, ...absorbed].flatMap(({ cells }) => cells)) };
+    result[result.indexOf(kept)] = { ...kept, cases: unique([kept, ...absorbed].flatMap(({ cases }) => cases)) };
     for (const attribution of absorbed) result.splice(result.indexOf(attribution), 1);
   }
   return result;
@@ -175,14 +175,14 @@ function mergePrivateProviders(attributions: readonly Attribution[], cases: read
     const [provider, another] = attribution.culprits;
     if (provider?.factor !== 'provider' || another !== undefined) continue;
     const identitiesOfProvider = new Set(
-      cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ cell }) => cell.identity),
+      cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ test }) => test.identity),
     );
     const identityIndex = result.findIndex(
       ({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && identitiesOfProvider.has(suspect.level),
     );
     const identityAttribution = result[identityIndex];
     if (identitiesOfProvider.size !== 1 || identityAttribution === undefined) continue;
-    result[identityIndex] = { ...identityAttribution, cells: unique([...identityAttribution.cells, ...attribution.cells]) };
+    result[identityIndex] = { ...identityAttribution, cases: unique([...identityAttribution.cases, ...attribution.cases]) };
     result.splice(result.indexOf(attribution), 1);
   }
   return result;
@@ -200,12 +200,12 @@ export function attributeRemainder(
   );
   const found = causes
     .map((cause) => {
-      const failedCases = unique(cause.failures.flatMap((index) => observedCases[index]?.cell ?? []));
+      const failedCases = unique(cause.failures.flatMap((index) => observedCases[index]?.test ?? []));
       return attributionOf(cause, failedCases, storesOf);
     })
-    .filter(({ kind, cells }) => kind !== 'unattributed' && cells.length > 0);
+    .filter(({ kind, cases }) => kind !== 'unattributed' && cases.length > 0);
   const attributions = withSameResponses(found, cases);
-  const explained = new Set(attributions.flatMap(({ cells }) => cells));
+  const explained = new Set(attributions.flatMap(({ cases }) => cases));
   const unexplained = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
   const nodes = new Set(cases.flatMap((testCase) => servingNodeOf(testCase) ?? []));
   let merged = mergeBySuspects(attributions);

@@ -20,13 +20,13 @@ it('infers that a response without a provider name came from the only provider t
     ({ question }) => question.kind === 'http' && question.chat?.stream !== true && question.factors.provider === 'beta',
   );
   const overRotation: Where = (request) => request.kind === 'http' && request.chat?.kind === 'rotation';
-  const { cells } = diagnosedRerun({
+  const { cases } = diagnosedRerun({
     checks: checksNamed('route-matrix'),
     edits: [instead(overRotation, ({ outcome }) => ofBeta?.outcome ?? outcome)],
   }).view;
-  const own = cells.filter(({ cell }) => cell.route === 'support-private');
+  const own = cases.filter(({ test }) => test.route === 'support-private');
   expect(new Set(own.flatMap(({ factors }) => factors.candidates))).toEqual(new Set(['alpha', 'beta']));
-  expect(new Set(own.flatMap((testCase) => possibleServingProviders(testCase, selfIdentifyingProviders(cells))))).toEqual(
+  expect(new Set(own.flatMap((testCase) => possibleServingProviders(testCase, selfIdentifyingProviders(cases))))).toEqual(
     new Set(['beta']),
   );
 });

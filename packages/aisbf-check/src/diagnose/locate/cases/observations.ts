@@ -59,7 +59,7 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
     const factorLevels = involvedLevels(testCase, factor, node, paths);
     return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
   });
-  const { check, part = '' } = testCase.cell;
+  const { check, part = '' } = testCase.test;
   const { byCheck, byToken } = paths.storesOf(testCase);
   return [
     ...levels,
@@ -87,7 +87,7 @@ const RETRIED_CODES: readonly ResultCode[] = ['upstream-failed', 'in-cooldown'];
 
 /** True if the failure may be random. Any other result code is reported only after several consistent responses. */
 export const mayBeChance = (testCase: JudgedCase): boolean =>
-  !hasCode(testCase, ...RETRIED_CODES) && (isProviderCode(testCase.verdict.code) || hasCode(testCase, ...CHANCE_CODES));
+  !hasCode(testCase, ...RETRIED_CODES) && (isProviderCode(testCase.result.code) || hasCode(testCase, ...CHANCE_CODES));
 
 /** A failure that cannot be random counts as this many failed requests. */
 const CERTAIN_FAILURE_WEIGHT = 3;
@@ -115,11 +115,11 @@ function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths:
 /** A test case that is inconclusive with one of these codes counts as a failure of the store. */
 const STORE_CODES: readonly ResultCode[] = ['store-unreachable', 'store-access', 'query-failed'];
 
-const isStoreFailure = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && hasCode(testCase, ...STORE_CODES);
+const isStoreFailure = (testCase: JudgedCase): boolean => testCase.result.status === 'unknown' && hasCode(testCase, ...STORE_CODES);
 
 /** True if the node has put the provider in cooldown, which means that the provider failed there earlier. */
 export const isBlockedByCooldown = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
+  testCase.result.status === 'unknown' && hasCode(testCase, 'in-cooldown');
 
 const impliesFailure = (testCase: JudgedCase): boolean => isStoreFailure(testCase) || isBlockedByCooldown(testCase);
 
@@ -130,12 +130,12 @@ export const isInformativeCase = (testCase: JudgedCase): boolean => isConclusive
 export function observationsOf(
   cases: readonly JudgedCase[],
   storesOf: StoresOf,
-): readonly { readonly cell: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
+): readonly { readonly test: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
   // If no request through the balancer failed, the balancer may be avoiding a broken node. Its requests then count for no node.
   const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && isOnUnknownNode(testCase));
   const paths = { storesOf, selfIdentifying: selfIdentifyingProviders(cases) };
   return cases.flatMap((testCase) => {
     const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && isOnUnknownNode(testCase) ? ['node'] : [];
-    return toObservations(testCase, unknownFactors, paths).map((observation) => ({ cell: testCase, observation }));
+    return toObservations(testCase, unknownFactors, paths).map((observation) => ({ test: testCase, observation }));
   });
 }

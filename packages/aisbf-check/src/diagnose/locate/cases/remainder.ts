@@ -24,15 +24,15 @@ export function unexplainedCasesOf(view: RunView, explained: ReadonlySet<CaseId>
   // If no rule knows why a spec fails, its own tests are the better controls.
   const isLeftToSpec = (testCase: JudgedCase): boolean =>
     isRelabelledSpecCase(testCase) || itemFailuresWithoutControl(view).has(testCase.id);
-  const unexplained = view.cells.filter((testCase) => !explained.has(testCase.id) && !isLeftToSpec(testCase));
-  const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
-  return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
+  const unexplained = view.cases.filter((testCase) => !explained.has(testCase.id) && !isLeftToSpec(testCase));
+  const failingChecks = new Set(unexplained.filter(isFailure).map(({ test }) => test.check));
+  return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.test.check));
 }
 
 /** True if an attribution is worth reporting although its test cases are only inconclusive. */
-function isWorthReporting({ kind, culprits, rivals, cells }: Attribution): boolean {
+function isWorthReporting({ kind, culprits, rivals, cases }: Attribution): boolean {
   // A cooldown is reported only if every possible cause involves a node.
-  if (cells.every(isBlockedByCooldown)) return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
+  if (cases.every(isBlockedByCooldown)) return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
   // The other inconclusive test cases, such as a failed query, are reported only if MySQL or Redis is certainly the cause.
   const isCertain = kind === 'attributed';
   return isCertain && culprits.every(({ factor }) => factor === 'store');
@@ -55,16 +55,16 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   // A node that waits for MySQL while it looks up a token also blocks requests that do not need MySQL.
-  const failsToLookUp = (node = ''): boolean => errors.some((error) => isTokenProbe(error) && error.cell.node === node);
-  const waiting = cases.filter((testCase) => timedOut(testCase) && failsToLookUp(testCase.cell.node));
-  const callers = unique([...errors.flatMap(({ cell }) => cell.identity ?? []), ...waiting.map(({ cell }) => cell.identity)]);
+  const failsToLookUp = (node = ''): boolean => errors.some((error) => isTokenProbe(error) && error.test.node === node);
+  const waiting = cases.filter((testCase) => timedOut(testCase) && failsToLookUp(testCase.test.node));
+  const callers = unique([...errors.flatMap(({ test }) => test.identity ?? []), ...waiting.map(({ test }) => test.identity)]);
   // Some nodes may fail only because their link to MySQL is broken. A node that serves a user has looked up the token, so its link works.
   const servesSomeUser = (node: string): boolean =>
-    directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.cell.identity));
+    directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.test.identity));
   const isDatabaseAtFault = nodes.length === probedNodesOf(view).length || nodes.every(servesSomeUser);
   if (callers.length < 2 || !isDatabaseAtFault) return [];
   return [
-    { kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: [...errors, ...waiting] },
+    { kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cases: [...errors, ...waiting] },
   ];
 }
 
@@ -73,10 +73,10 @@ export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): r
   if (remainder.length === 0) return [];
   const [databaseCause] = databaseErrors(view, remainder);
   if (databaseCause !== undefined) {
-    const nowExplained = new Set([...explained, ...databaseCause.cells.map(({ id }) => id)]);
+    const nowExplained = new Set([...explained, ...databaseCause.cases.map(({ id }) => id)]);
     return mergeBySuspects([databaseCause, ...attributionsOf(view, nowExplained)]);
   }
   return attributeRemainder(remainder, (testCase) => declaredStores(view, testCase)).filter(
-    (attribution) => attribution.cells.some(isFailedCase) || isWorthReporting(attribution),
+    (attribution) => attribution.cases.some(isFailedCase) || isWorthReporting(attribution),
   );
 }

@@ -14,7 +14,7 @@ type Levels = readonly { readonly factor: ComparedFactor; readonly level: string
 export const isComponent = ({ factor, level }: Levels[number]): boolean =>
   factor !== 'check' && !(factor === 'entry' && level === 'direct');
 
-const allUseBalancer = (cases: readonly JudgedCase[]): boolean => cases.length > 0 && cases.every(({ cell }) => cell.entry === 'balancer');
+const allUseBalancer = (cases: readonly JudgedCase[]): boolean => cases.length > 0 && cases.every(({ test }) => test.entry === 'balancer');
 
 function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | undefined {
   const sharedSuspect = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {

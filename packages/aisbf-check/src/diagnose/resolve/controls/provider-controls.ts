@@ -115,7 +115,7 @@ function withStalledNodeAsRival(view: RunView, claim: Claim, { atSuspects, elsew
   const [failedCall, ...moreFailedCalls] = [...atSuspects.failed, ...elsewhere.failed];
   if (failedCall === undefined || moreFailedCalls.length > 0) return claim;
   const node = nodeOfChat(failedCall);
-  const recordedCall = view.seen.get(failedCall.request.key);
+  const recordedCall = view.responses.get(failedCall.request.key);
   const wasLostInStall = recordedCall?.outcome.kind === 'unanswered' && showsStandstill(recordedCall);
   if (node === undefined || !wasLostInStall) return claim;
   const fact = `only one call got no response, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`;

@@ -18,7 +18,7 @@ export function warnOfStrayError(view: RunView, claims: readonly Claim[], { prov
       ABOUT_FAILED_CALLS.includes(claim.finding.id) &&
       suspectsOf(claim, 'provider').includes(provider) &&
       suspectsOf(claim, 'node').every((suspect) => suspect === node) &&
-      failuresOf(view, claim).every(({ verdict }) => verdict.evidence.includes(chat.request.key)),
+      failuresOf(view, claim).every(({ result }) => result.evidence.includes(chat.request.key)),
   );
   const warning = makeClaim('controls', {
     finding: { id: 'provider-intermittent', variant: 'one-sample', values: { node, provider } },

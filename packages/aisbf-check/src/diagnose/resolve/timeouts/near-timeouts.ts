@@ -17,7 +17,7 @@ import { hasOnlyTimeouts } from './timed-out-requests.js';
 export const mergeTimeoutsIfAllChatsAreSlow: ReviseClaims = (view, claims) => {
   const [timeoutClaims, otherClaims] = partition(claims, (claim) => isStatistical(claim) && hasOnlyTimeouts(view, claim));
   const timeouts = timeoutClaims.flatMap((claim) => failuresOf(view, claim));
-  const nodesWithTimeouts = new Set(timeouts.flatMap(({ cell }) => cell.node ?? []));
+  const nodesWithTimeouts = new Set(timeouts.flatMap(({ test }) => test.node ?? []));
   if (nodesWithTimeouts.size < 2) return claims;
 
   const completedChats = chatsOf(view).filter(isCompleted);
@@ -38,5 +38,5 @@ export const mergeTimeoutsIfAllChatsAreSlow: ReviseClaims = (view, claims) => {
 };
 
 /** A chat that timed out took as long as its time limit. Returns `Infinity` if none of the test's requests (`evidence`) is a chat. */
-const timeLimitMsOf = ({ verdict }: JudgedCase, chatDurationMsByKey: ReadonlyMap<string, number>): number =>
-  Math.min(...verdict.evidence.map((key) => chatDurationMsByKey.get(key) ?? Infinity));
+const timeLimitMsOf = ({ result }: JudgedCase, chatDurationMsByKey: ReadonlyMap<string, number>): number =>
+  Math.min(...result.evidence.map((key) => chatDurationMsByKey.get(key) ?? Infinity));

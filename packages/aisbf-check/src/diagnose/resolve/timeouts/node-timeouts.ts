@@ -50,7 +50,7 @@ function requireComparisonOfNodes(view: RunView, claims: readonly Claim[], nodeC
  */
 function groupSpecUnderStalledNode(view: RunView, claims: readonly Claim[], specClaim: Claim): readonly Claim[] {
   // A test through the balancer has no node and is left out here, because the stalled node may have served it.
-  const nodesWithTimeouts = failuresOf(view, specClaim).flatMap(({ cell }) => cell.node ?? []);
+  const nodesWithTimeouts = failuresOf(view, specClaim).flatMap(({ test }) => test.node ?? []);
   const blamesThoseNodes = (claim: Claim): boolean => nodesWithTimeouts.every((node) => suspectsOf(claim, 'node').includes(node));
   const cause = claims.find((claim) => blamesStalledNodes(view, claim) && blamesThoseNodes(claim));
   return cause === undefined ? claims : groupUnderCause(claims, cause, [specClaim]);

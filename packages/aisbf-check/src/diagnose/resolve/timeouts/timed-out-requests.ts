@@ -17,7 +17,7 @@ import { failuresOf, suspectsOf } from '../claim-helpers.js';
  */
 export const timedOutRequests = (view: RunView): readonly Exchange[] =>
   sentExchanges(view).filter(({ request, http }) => {
-    const outcome = view.seen.get(request.key)?.outcome;
+    const outcome = view.responses.get(request.key)?.outcome;
     if (outcome === undefined) return false;
     // `wasGivenUp` accepts both `502` and `504`.
     return wasGivenUp(request, outcome) && http?.status !== 502;

@@ -65,7 +65,7 @@ function skipIfRedisIsDown({ ledgers: { redisFailure } }: Session, { after }: Br
 }
 
 function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly BracketRequest[]): boolean {
-  if (!session.seen.has(stimulus.key)) return true;
+  if (!session.responses.has(stimulus.key)) return true;
   return brackets.some((bracket) => bracket.before.length > 0 && bracket.stimuli.some(({ key }) => key === stimulus.key));
 }
 
@@ -107,7 +107,7 @@ async function sendStimuli(session: Session, states: readonly BracketState[]): P
   const stimuli = new Map(brackets.flatMap((bracket) => bracket.stimuli).map((stimulus) => [stimulus.key, stimulus]));
   const observations = await Promise.all(
     [...stimuli.values()].map((stimulus) => {
-      const earlierObservation = session.seen.get(stimulus.key);
+      const earlierObservation = session.responses.get(stimulus.key);
       if (earlierObservation && !mustSend(session, stimulus, brackets)) return earlierObservation;
       return sendHttp(session, stimulus, { holdsTokenLock: heldLockKeys.has(bearerKey(stimulus)) });
     }),

@@ -67,7 +67,7 @@ export function checkTest(check: Check, outcomes: CaseOutcomes, findings: readon
     if (own.length > 1) return severalCauses(own);
     const finding = own[0] ?? explaining[0];
     if (finding !== undefined) return finding.outcome;
-    const decisive = failed[0] ?? testCases.find(({ verdict }) => verdict.status === 'fail')?.id;
+    const decisive = failed[0] ?? testCases.find(({ result }) => result.status === 'fail')?.id;
     if (decisive !== undefined) return outcomes.outcomeOf(decisive);
     if (testCases.some(isPassedCase)) return withoutFailures;
     return skipped(document.checks.find(({ id }) => id === check.id)?.reason ?? 'it has no test');

@@ -86,7 +86,7 @@ export function finishedRun(scope: RunScope, job: RunJob, warnings: readonly str
   const result = outcomes.assessment;
   const { ended } = result.view.record;
   const selectedIds = selectedIdsOf(scope);
-  const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
+  const selectedCases = result.view.cases.filter(({ id }) => selectedIds.has(id));
   const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes)];
   runTests.push(...unshownVerdictTests(outcomes, runTests));
   const findingsByFile = groupBy(runTests, (finding) => fileOfFinding(finding, scope, outcomes));

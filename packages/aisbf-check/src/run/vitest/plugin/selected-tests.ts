@@ -39,8 +39,8 @@ function casesOf(subject: Subject): readonly TestCase[] {
 /** Returns the checks that apply to the cluster, and test more than its declared tests show. */
 export function listChecks(subject: Subject): readonly Check[] {
   const ctx = contextOf(subject);
-  const planned = ctx === undefined ? [] : planRun(subject.checks, ctx, undefined, noop).cells;
-  return [...new Set(planned.filter(({ cell }) => declaredSpecNameOf(subject.cluster, cell) === undefined).map(({ check }) => check))];
+  const planned = ctx === undefined ? [] : planRun(subject.checks, ctx, undefined, noop).cases;
+  return [...new Set(planned.filter(({ test }) => declaredSpecNameOf(subject.cluster, test) === undefined).map(({ check }) => check))];
 }
 
 export const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);

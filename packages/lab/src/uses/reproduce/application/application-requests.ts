@@ -40,13 +40,13 @@ const MIN_TIMEOUT_MS = 10_000;
 const chatSchema = z.looseObject({ messages: z.array(z.looseObject({ role: z.unknown(), content: z.unknown().optional() })) });
 const fieldsSchema = z.looseObject({}).catch({});
 
-const hasFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
+const hasFailed = ({ result }: JudgedCase): boolean => result.status === 'fail';
 
 /** A spec that the user did not permit says nothing about the cluster. */
-const wasWithheld = ({ verdict }: JudgedCase): boolean => verdict.code === 'withheld' && verdict.data.because !== 'effect-not-allowed';
+const wasWithheld = ({ result }: JudgedCase): boolean => result.code === 'withheld' && result.data.because !== 'effect-not-allowed';
 
 /** Returns the step at which a test ended. Steps share the expectations of their file's defaults, so the request may have to decide. */
-function lastStepOf({ steps }: Spec, { verdict: { data } }: JudgedCase, sent: HttpRequest): Step | undefined {
+function lastStepOf({ steps }: Spec, { result: { data } }: JudgedCase, sent: HttpRequest): Step | undefined {
   if (steps.length === 1) return steps[0];
   const located = steps.filter((step) =>
     [step, ...step.expect, ...step.captures].some(({ at }) => at.line === data.line && at.column === data.column),
@@ -122,7 +122,7 @@ function chatKindOf({ chat, body }: HttpRequest): ExpectedResponse['chat'] {
 }
 
 /** A test may have failed on a chat that went directly to a member, with another token. An application calls the spec's route. */
-function chatThroughRoute({ record }: RunView, spec: Spec, { cell }: JudgedCase): HttpRequest | undefined {
+function chatThroughRoute({ record }: RunView, spec: Spec, { test }: JudgedCase): HttpRequest | undefined {
   const [call] = modelCallsInSpecs([spec]);
   if (call === undefined) return undefined;
   const chats = record.observations.flatMap((observation) => {
@@ -134,17 +134,17 @@ function chatThroughRoute({ record }: RunView, spec: Spec, { cell }: JudgedCase)
     return isOfSpec ? { request, status: httpResponseOf(observation)?.status } : [];
   });
   // Two specs may share a prompt and a route, and the runner tries several names for a model.
-  const callId = `spec ${spec.name} as ${spec.steps[0]?.as ?? cell.identity}`;
+  const callId = `spec ${spec.name} as ${spec.steps[0]?.as ?? test.identity}`;
   return sortBy(chats, [({ request }) => Number(request.chat?.declared?.call !== callId), ({ status }) => Number(status !== 200)])[0]
     ?.request;
 }
 
 function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], usesCache: boolean): ApplicationRequest | undefined {
-  const observationOf = ({ verdict }: JudgedCase) => view.seen.get(verdict.evidence[0] ?? '');
+  const observationOf = ({ result }: JudgedCase) => view.responses.get(result.evidence[0] ?? '');
   const test = tests.find(hasFailed) ?? tests.find((one) => wasWithheld(one) && observationOf(one) !== undefined);
   if (test === undefined) return undefined;
   // The runner tries several names for a model, so a withheld request may not be the one that nodes accept.
-  const passed = tests.find(({ cell, verdict }) => verdict.status === 'pass' && cell.identity === test.cell.identity);
+  const passed = tests.find(({ test: testCase, result }) => result.status === 'pass' && testCase.identity === test.test.identity);
   // The evidence of a test that passed begins with its first step.
   const isFirstStep = observationOf(test)?.question.step?.isFollowUp !== true;
   const observation = observationOf(hasFailed(test) || !isFirstStep ? test : (passed ?? test));
@@ -186,11 +186,11 @@ export interface RequestChoices {
 
 /** Returns the request of each spec that failed or was withheld. Those that failed come first. */
 export function applicationRequests(view: RunView, { failedOnCache, omitsPassed }: RequestChoices): readonly ApplicationRequest[] {
-  const specCases = view.cells.filter(isSpecCase);
+  const specCases = view.cases.filter(isSpecCase);
   const candidates = (view.ctx.cluster.specs ?? [])
     .filter((spec) => whyNotRunnable(spec) === undefined)
-    .map((spec) => ({ spec, tests: specCases.filter(({ cell }) => cell.part === spec.name) }))
-    .filter(({ tests }) => tests.some(hasFailed) || !(omitsPassed && tests.some(({ verdict }) => verdict.status === 'pass')));
+    .map((spec) => ({ spec, tests: specCases.filter(({ test }) => test.part === spec.name) }))
+    .filter(({ tests }) => tests.some(hasFailed) || !(omitsPassed && tests.some(({ result }) => result.status === 'pass')));
   return sortBy(candidates, [({ tests }) => Number(!tests.some(hasFailed))]).flatMap(
     ({ spec, tests }) => requestOf(view, spec, tests, failedOnCache.includes(spec.name)) ?? [],
   );

@@ -33,7 +33,7 @@ describe('a finding of checks gets a test', () => {
     expect(noTestLines([outcome])).toEqual([expect.stringMatching(why)]);
   });
 
-  const ofCustomCheck = finding.cases.map((one) => ({ ...one, cell: { ...one.cell, check: 'our-own' } }));
+  const ofCustomCheck = finding.cases.map((one) => ({ ...one, test: { ...one.test, check: 'our-own' } }));
   test.each([
     ['is a warning beside an error', { ...finding, isMain: false }, /it is a warning/],
     ['comes from a custom check', { ...finding, cases: ofCustomCheck }, /custom checks/],

@@ -27,7 +27,7 @@ export interface ChecksOnFiles {
   readonly trial: ReproductionTrial | undefined;
 }
 
-const isOpen = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail' || verdict.status === 'unknown';
+const isOpen = ({ result }: JudgedCase): boolean => result.status === 'fail' || result.status === 'unknown';
 const checkCasesOf = ({ cases }: RecordedFinding): readonly JudgedCase[] => cases.filter((one) => !isSpecCase(one));
 
 export const restsOnChecks = (recorded: RecordedFinding): boolean => checkCasesOf(recorded).length > 0;
@@ -36,13 +36,13 @@ export const restsOnChecks = (recorded: RecordedFinding): boolean => checkCasesO
 const builtInChecksOf = (recorded: RecordedFinding): string[] =>
   intersection(
     allChecks.map(({ id }) => id).filter((id) => id !== SPECS_CHECK),
-    checkCasesOf(recorded).map(({ cell }) => cell.check),
+    checkCasesOf(recorded).map(({ test }) => test.check),
   );
 
 /** Returns the lab's finding if it has the recorded id, variant and suspects, and one of its tests fails in a recorded way. */
 function sameFindingIn(run: Assessment, view: RunView, recorded: RecordedFinding): Finding | undefined {
   const { culprits } = recorded.finding;
-  const waysOf = (of: RunView, cases: readonly JudgedCase[]) => cases.map((one) => `${one.cell.check} ${failureOf(of, one).signature}`);
+  const waysOf = (of: RunView, cases: readonly JudgedCase[]) => cases.map((one) => `${one.test.check} ${failureOf(of, one).signature}`);
   return run.document.findings.find(
     (other) =>
       isSameKind(recorded.kind, diagnosisKindOf(run.wordings, other)) &&
@@ -52,14 +52,14 @@ function sameFindingIn(run: Assessment, view: RunView, recorded: RecordedFinding
 }
 
 const casesOf = (finding: Finding, { view, causes }: Assessment): readonly JudgedCase[] =>
-  view.cells.filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprintOf(finding)));
+  view.cases.filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprintOf(finding)));
 
 function whyNotInLab(run: Assessment, recorded: RecordedFinding): NoTest {
   const checks = builtInChecksOf(recorded);
-  const cases = run.view.cells.filter((one) => checks.includes(one.cell.check) && isOpen(one));
+  const cases = run.view.cases.filter((one) => checks.includes(one.test.check) && isOpen(one));
   const titles = uniq(cases.flatMap(({ id }) => run.causes.get(id) ?? []).map(({ title }) => title));
   if (cases.length > 0) return { kind: 'fails-otherwise', cases, titles };
-  const hasPassed = run.view.cells.some(({ cell, verdict }) => checks.includes(cell.check) && verdict.status === 'pass');
+  const hasPassed = run.view.cases.some(({ test, result }) => checks.includes(test.check) && result.status === 'pass');
   return { kind: hasPassed ? 'passes' : 'not-run' };
 }
 
@@ -74,11 +74,11 @@ export function outcomeIn({ run, checks }: CheckRun, view: RunView, recorded: Re
   const inLab = sameFindingIn(run, view, recorded);
   if (inLab === undefined) return { finding, why: whyNotInLab(run, recorded) };
   const explained = casesOf(inLab, run).filter(isOpen);
-  const mustPass = intersection(builtInChecksOf(recorded), uniq(explained.map(({ cell }) => cell.check)));
+  const mustPass = intersection(builtInChecksOf(recorded), uniq(explained.map(({ test }) => test.check)));
   const tests = testsThatShow(inLab, run);
-  const passed = new Set(view.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
-  const extra = run.view.cells.filter(
-    (one) => mustPass.includes(one.cell.check) && isOpen(one) && !explained.includes(one) && passed.has(one.id),
+  const passed = new Set(view.cases.filter(({ result }) => result.status === 'pass').map(({ id }) => id));
+  const extra = run.view.cases.filter(
+    (one) => mustPass.includes(one.test.check) && isOpen(one) && !explained.includes(one) && passed.has(one.id),
   );
   const test = { title: finding.title, checks: [...checks], mustPass, tests, nodesWithSettings: nodesWithSettings(files) };
   return { finding, inLab, extra, test };
@@ -110,7 +110,7 @@ export async function withControls(
 
 function trialOf({ run, checks }: CheckRun, recorded: RecordedResults, outcomes: readonly CheckOutcome[]): ReproductionTrial {
   const failures = recorded.findings.flatMap((one) => one.failures);
-  const inLab = run.view.cells.filter(isOpen).map((one) => failureOf(run.view, one));
+  const inLab = run.view.cases.filter(isOpen).map((one) => failureOf(run.view, one));
   const comparison = compareFailures(failures, inLab, recorded.passed);
   const empty = emptyTrial(recorded);
   const findings = empty.findings.map((summary, index) => ({

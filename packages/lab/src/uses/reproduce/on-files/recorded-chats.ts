@@ -94,7 +94,7 @@ export function namedMember({ observation, tiers }: RecordedChat): Member | unde
 
 /** Returns the rotations that autoselects took for the failed chats. */
 export function choicesIn(view: RunView, files: LabSpec, failed: readonly JudgedCase[]): Assumptions['choices'] {
-  const keys = new Set(failed.map(({ verdict }) => verdict.evidence[0]));
+  const keys = new Set(failed.map(({ result }) => result.evidence[0]));
   const choices = recordedChats(view, files).flatMap(({ observation, choice, condition: { contains } }) =>
     choice !== undefined && contains !== undefined && keys.has(observation.question.key) ? [{ contains, rotation: choice }] : [],
   );

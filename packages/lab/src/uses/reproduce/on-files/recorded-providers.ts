@@ -95,9 +95,9 @@ export function recordedProviders(
 ): readonly RecordedProvider[] {
   const chats = recordedChats(view, files);
   // A failure that the files alone gave is not the provider's, whatever the node's error says.
-  const openSpecs = failed.map(({ cell }) => cell.part);
-  const shown = view.cells.filter((one) => isSpecCase(one) && one.verdict.status === 'fail' && !openSpecs.includes(one.cell.part));
-  const promptsOfShown = specPrompts((view.ctx.cluster.specs ?? []).filter(({ name }) => shown.some(({ cell }) => cell.part === name)));
+  const openSpecs = failed.map(({ test }) => test.part);
+  const shown = view.cases.filter((one) => isSpecCase(one) && one.result.status === 'fail' && !openSpecs.includes(one.test.part));
+  const promptsOfShown = specPrompts((view.ctx.cluster.specs ?? []).filter(({ name }) => shown.some(({ test }) => test.part === name)));
   const promptsOfOpen = specPrompts((view.ctx.cluster.specs ?? []).filter(({ name }) => openSpecs.includes(name)));
   const explained = difference(promptsOfShown, promptsOfOpen);
   const failures = failuresIn(chats.filter(({ condition }) => !explained.includes(condition.contains ?? '')));
@@ -115,18 +115,18 @@ export function recordedProviders(
   }
   const chatOf = (key: string | undefined) => chats.filter(({ observation }) => observation.question.key === key);
   function variesOnOneNode(spec: string | undefined, member: Member): boolean {
-    const isOfMember = ({ evidence }: JudgedCase['verdict']): boolean =>
+    const isOfMember = ({ evidence }: JudgedCase['result']): boolean =>
       evidence.flatMap(chatOf).some((chat) => isEqual(servingMember(chat), member));
-    return view.cells
-      .filter((test) => test.cell.part === spec && test.cell.node !== undefined && failsSometimes(test))
-      .some(({ verdict, repeats = [] }) => [verdict, ...repeats].every(isOfMember));
+    return view.cases
+      .filter((test) => test.test.part === spec && test.test.node !== undefined && failsSometimes(test))
+      .some(({ result, repeats = [] }) => [result, ...repeats].every(isOfMember));
   }
   const replies = failed
     .filter((testCase) => failsOnResponse(view, testCase))
-    .flatMap(({ cell, verdict }) => {
-      const passing = view.cells.filter((other) => other.cell.part === cell.part && other.verdict.status === 'pass' && other.cell.node);
-      const passingChats = passing.flatMap((other) => other.verdict.evidence.flatMap(chatOf));
-      return chatOf(verdict.evidence[0]).flatMap((chat): readonly RecordedProvider[] => {
+    .flatMap(({ test, result }) => {
+      const passing = view.cases.filter((other) => other.test.part === test.part && other.result.status === 'pass' && other.test.node);
+      const passingChats = passing.flatMap((other) => other.result.evidence.flatMap(chatOf));
+      return chatOf(result.evidence[0]).flatMap((chat): readonly RecordedProvider[] => {
         const member = servingMember(chat);
         const response = withoutNodesPart(responseOfProvider(chat.observation));
         if (member === undefined || response === undefined) return [];
@@ -135,7 +135,7 @@ export function recordedProviders(
           .filter((other) => other.condition.earlierReplies === chat.condition.earlierReplies && isEqual(servingMember(other), member))
           .map(changesOf);
         // A member that was right and wrong for the same node owes neither to that node's files.
-        if (controls.length === 0 || variesOnOneNode(cell.part, member)) return [rule];
+        if (controls.length === 0 || variesOnOneNode(test.part, member)) return [rule];
         // The same member passed elsewhere, so only a difference between the nodes' requests can explain its response.
         const changes = changesOf(chat);
         return changes && controls.every((other) => other && !responseHolds(response, changes, other)) ? [{ ...rule, changes }] : [];

@@ -14,7 +14,7 @@ const oldKeyOn = (node: string): Edit => instead(chatsOf(node, false), answered(
 
 function linesFor(...edits: readonly Edit[]): readonly string[] {
   const { view } = runOf({ edits, checks: ['specs', 'route-matrix'] });
-  const tests = view.cells.filter(isSpecCase);
+  const tests = view.cases.filter(isSpecCase);
   expect(tests.some(isUnsent)).toBe(true);
   return recordedLines(view, tests);
 }

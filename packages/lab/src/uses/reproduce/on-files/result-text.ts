@@ -27,12 +27,12 @@ function whyNotReproduced({ best, test, isExport, checks, needKeys }: SearchOnFi
   if (test !== undefined || needKeys.length > 0) return "the lab's failures match the record only in part";
   if (best.view === undefined)
     return areFilesCleared(checks) ? 'your files are not the cause' : 'a lab of your files does not have the recorded finding';
-  const hasFailures = best.view?.cells.some(({ verdict }) => verdict.status === 'fail');
+  const hasFailures = best.view?.cases.some(({ result }) => result.status === 'fail');
   return hasFailures ? 'the specs fail in the lab, but not as in the record' : 'the lab did not show the recorded failure';
 }
 
 function failureRows({ best, missing }: SearchOnFiles, view: RunView): readonly string[] {
-  const inLab = (best?.view?.cells ?? []).filter(isSpecCase);
+  const inLab = (best?.view?.cases ?? []).filter(isSpecCase);
   return [...rows('recorded', recordedLines(view, missing), MAX_LISTED), ...rows('in the lab', failureLines(inLab), MAX_LISTED)];
 }
 

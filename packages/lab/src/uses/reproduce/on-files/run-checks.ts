@@ -30,12 +30,12 @@ export const nodesWithSettings = ({ nodes, config }: Lab['spec']): string[] =>
 export const runChecksById = (lab: Lab, ids: readonly string[]): Promise<Assessment> =>
   runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => ids.includes(id)), observeMs: 0 });
 
-export const caseLine = ({ id, verdict }: JudgedCase): string => `${readableCaseId(id)}: ${verdict.reason}`;
+export const caseLine = ({ id, result }: JudgedCase): string => `${readableCaseId(id)}: ${result.reason}`;
 
 /** Decides whether a run shows that a finding is repaired. That the finding is absent is not enough. */
 export function judgeRepair({ title, mustPass, tests }: Pick<TestedFinding, 'title' | 'mustPass' | 'tests'>, run: Assessment): SpecResult {
-  const cases = run.view.cells.filter(({ cell }) => mustPass.includes(cell.check));
-  const withStatus = (...statuses: readonly string[]) => cases.filter(({ verdict }) => statuses.includes(verdict.status));
+  const cases = run.view.cases.filter(({ test }) => mustPass.includes(test.check));
+  const withStatus = (...statuses: readonly string[]) => cases.filter(({ result }) => statuses.includes(result.status));
   const names = `${mustPass.length === 1 ? 'The check' : 'The checks'} ${mustPass.join(', ')}`;
   const result = (status: SpecResult['status'], lines: readonly string[]): SpecResult => ({
     status,
@@ -52,7 +52,7 @@ export function judgeRepair({ title, mustPass, tests }: Pick<TestedFinding, 'tit
       ...rows('tests', open.map(caseLine), MAX_LISTED),
     ]);
   }
-  const hasEachPassed = mustPass.every((check) => withStatus('pass').some(({ cell }) => cell.check === check));
+  const hasEachPassed = mustPass.every((check) => withStatus('pass').some(({ test }) => test.check === check));
   if (hasEachPassed && areTestedAgain(tests, passedTests(run))) return result('passed', [`${names} passed in the lab`]);
   const skipped = (run.view.record.planned?.notApplicable ?? []).filter(({ check }) => mustPass.includes(check));
   const reasons = [...skipped.map(({ check, why }) => `${check}: ${why}`), ...withStatus('not-evaluated', 'not-applicable').map(caseLine)];

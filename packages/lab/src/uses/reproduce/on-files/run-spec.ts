@@ -22,19 +22,19 @@ export interface SpecResult {
   readonly report: string;
 }
 
-const placeOf = ({ cell }: JudgedCase): string => cell.node ?? cell.entry ?? 'cluster';
-const didNotPass = ({ verdict }: JudgedCase): boolean => verdict.status !== 'pass';
+const placeOf = ({ test }: JudgedCase): string => test.node ?? test.entry ?? 'cluster';
+const didNotPass = ({ result }: JudgedCase): boolean => result.status !== 'pass';
 
 const onlyLateSchema = z.array(z.object({ isLate: z.literal(true) })).optional();
 
 /** In a lab only times vary, so any other attempt that `passes` forgives has met a member that always fails. */
-const hadWrongAttempt = ({ verdict }: JudgedCase): boolean => !onlyLateSchema.safeParse(verdict.data['unmetExpectations']).success;
+const hadWrongAttempt = ({ result }: JudgedCase): boolean => !onlyLateSchema.safeParse(result.data['unmetExpectations']).success;
 
 async function runOnce(lab: Lab, name: string) {
   // Calls of earlier requests do not belong to this spec.
   takeProviderCalls(lab);
   const { view } = await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => id === SPECS_CHECK), specs: [name], observeMs: 0 });
-  const tests = view.cells.filter((one) => isSpecCase(one) && one.cell.part === name && one.verdict.status !== 'not-applicable');
+  const tests = view.cases.filter((one) => isSpecCase(one) && one.test.part === name && one.result.status !== 'not-applicable');
   const specs = (view.ctx.cluster.specs ?? []).filter((spec) => spec.name === name);
   const failed = tests.filter((test) => didNotPass(test) || hadWrongAttempt(test));
   return { tests, failed, chats: routedChats(specs), calls: callsOfSpecs(view, takeProviderCalls(lab)) };
@@ -62,7 +62,7 @@ async function runOnEachMember(lab: Lab, name: string) {
     if (failed.length > 0) return { ...run, missed: [] };
     calls.push(...run.calls);
     const missedBefore = missed.length;
-    missed = missedMembers(lab.spec, { chats, calls, count, usesBalancer: tests.some(({ cell }) => cell.node === undefined) });
+    missed = missedMembers(lab.spec, { chats, calls, count, usesBalancer: tests.some(({ test }) => test.node === undefined) });
     if (!missed.some(({ mayGetTurn }) => mayGetTurn)) return { ...run, calls, missed };
     if (chats.length > 1 && missed.length === missedBefore) await shiftTurns(lab, chats);
     // A spec with `cache: allow` would get the last response again.
@@ -73,8 +73,8 @@ async function runOnEachMember(lab: Lab, name: string) {
 const nothingRan = (name: string): string => `No test of the spec "${name}" ran.`;
 
 const linesOf = (failed: readonly JudgedCase[]): readonly string[] =>
-  Object.values(groupBy(failed, ({ cell, verdict: { code, data } }) => `${cell.part} ${code} ${data.line} ${data.column}`)).map(
-    (alike) => `on ${uniq(alike.map(placeOf)).join(', ')}: ${alike[0]?.verdict.reason}`,
+  Object.values(groupBy(failed, ({ test, result: { code, data } }) => `${test.part} ${code} ${data.line} ${data.column}`)).map(
+    (alike) => `on ${uniq(alike.map(placeOf)).join(', ')}: ${alike[0]?.result.reason}`,
   );
 
 /** Returns a line for each kind of failure, with the places that had it. */
@@ -83,7 +83,7 @@ export const failureLines = (tests: readonly JudgedCase[]): readonly string[] =>
 /** Runs one spec of a lab as {@link runSpec} does, and returns a line for each of its tests that did not pass. */
 export async function failuresOfSpec(lab: Lab, name: string): Promise<readonly string[]> {
   const { tests, failed } = await runOnEachMember(lab, name);
-  return tests.length === 0 ? [nothingRan(name)] : failed.map((test) => `${placeOf(test)}: ${test.verdict.reason}`);
+  return tests.length === 0 ? [nothingRan(name)] : failed.map((test) => `${placeOf(test)}: ${test.result.reason}`);
 }
 
 /**

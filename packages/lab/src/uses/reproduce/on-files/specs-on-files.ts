@@ -44,17 +44,17 @@ export interface SpecsOnFiles {
   readonly behaviour: ProviderBehaviour;
 }
 
-const variesInRecord = ({ cells }: RunView, { cell }: JudgedCase): boolean =>
-  cells.some(
+const variesInRecord = ({ cases }: RunView, { test }: JudgedCase): boolean =>
+  cases.some(
     (other) =>
-      other.cell.part === cell.part && other.cell.identity === cell.identity && other.cell.node !== undefined && failsSometimes(other),
+      other.test.part === test.part && other.test.identity === test.identity && other.test.node !== undefined && failsSometimes(other),
   );
 
 export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: ReproductionPlan): RecordedResults {
   const isRun = (testCase: JudgedCase): boolean =>
     isSpecCase(testCase) &&
-    (testCase.verdict.status === 'fail' || isUnsent(testCase)) &&
-    failedSpecs.some(({ name }) => name === testCase.cell.part);
+    (testCase.result.status === 'fail' || isUnsent(testCase)) &&
+    failedSpecs.some(({ name }) => name === testCase.test.part);
   const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
     const [unsent, sent] = partition(all.cases.filter(isRun), isUnsent);
     const [inCooldown, answered] = partition(sent, (testCase) => failsOnOwnCooldown(view, testCase));
@@ -64,7 +64,7 @@ export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: Reprod
     return cases.length === 0 ? [] : [{ ...all, finding, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
   });
   // A provider of this lab is wrong every time, so it also fails the tests that passed by chance.
-  const lucky = view.cells.filter((one) => isSpecCase(one) && variesInRecord(view, one)).map(({ id }) => id);
+  const lucky = view.cases.filter((one) => isSpecCase(one) && variesInRecord(view, one)).map(({ id }) => id);
   return { findings, passed: new Set(difference([...recorded.passed], lucky)), checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
 }
 
@@ -72,7 +72,7 @@ export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: Reprod
 export function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
   if (failsOnOwnCooldown(view, testCase)) return 'replayed';
   // The lab's nodes differ in nothing but their files.
-  const passesElsewhere = view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass');
+  const passesElsewhere = view.cases.some(({ test, result }) => test.part === testCase.test.part && result.status === 'pass');
   if (passesElsewhere && !variesInRecord(view, testCase)) return 'reproduced';
   // A rotation whose members are in cooldown quotes no response of theirs.
   if (failureOf(view, testCase).members !== undefined) return 'replayed';
@@ -92,7 +92,7 @@ function judgeFiles(view: RunView, recorded: RecordedResults, attempt: Attempt):
   return { ...attempt, trial: { ...attempt.trial, findings, outcome: worstOf(findings.map(({ outcome }) => outcome)) } };
 }
 
-export const specNamesOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap(({ cell }) => cell.part ?? []));
+export const specNamesOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap(({ test }) => test.part ?? []));
 
 function missingIn({ findings }: RecordedResults, { trial }: Attempt): readonly JudgedCase[] {
   const ids = trial.findings.flatMap(({ missing }) => missing);
@@ -130,7 +130,7 @@ export async function trySpecsOnFiles(view: RunView, recorded: RecordedResults, 
     return replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
   }
   function shownIn(attempt: Attempt): readonly string[] {
-    const failedInLab = (attempt.view?.cells ?? []).filter(({ verdict }) => verdict.status === 'fail');
+    const failedInLab = (attempt.view?.cases ?? []).filter(({ result }) => result.status === 'fail');
     return intersection(specNamesOf(difference(failed, missingIn(recorded, attempt))), specNamesOf(failedInLab));
   }
   const best = await tryWith([...rules]);

@@ -28,7 +28,7 @@ interface BadReply {
 }
 
 const namesSchema = z.array(z.string()).catch([]);
-const membersIn = ({ verdict }: JudgedCase, list: 'rightMembers' | 'wrongMembers') => namesSchema.parse(verdict.data[list]);
+const membersIn = ({ result }: JudgedCase, list: 'rightMembers' | 'wrongMembers') => namesSchema.parse(result.data[list]);
 
 const sentChatOf = ({ question }: Observation) => readCompletion(question.kind === 'http' ? question.body : undefined);
 
@@ -69,13 +69,13 @@ function badMemberOf(view: RunView, member: string, replies: readonly BadReply[]
   const [example] = own;
   const response = example && responseOf(view, member, example);
   if (example === undefined || response === undefined) return undefined;
-  const tests = view.cells.filter((test) => isSpecCase(test) && test.cell.part === example.testCase.cell.part);
+  const tests = view.cases.filter((test) => isSpecCase(test) && test.test.part === example.testCase.test.part);
   // If the member was right for another node, the failure is on the link to it.
   const isRightElsewhere = tests.some((test) => membersIn(test, 'rightMembers').includes(member));
   const nodes = isRightElsewhere ? uniq(own.flatMap(({ node }) => node ?? [])) : undefined;
   const { provider, model } = memberNamed(member);
   const mayBeItsTurn = ({ testCase, chat, node }: BadReply): boolean =>
-    testCase.verdict.code === example.testCase.verdict.code &&
+    testCase.result.code === example.testCase.result.code &&
     (readingOf(chat).meaning.servedBy ?? provider) === provider &&
     (node === undefined || (nodes?.includes(node) ?? true));
   return {
@@ -87,7 +87,7 @@ function badMemberOf(view: RunView, member: string, replies: readonly BadReply[]
 /** Reads the results of the tests, and not their chats, because the order and the tokens of those differ between versions. */
 export function badMembers(view: RunView, findings: readonly Pick<RecordedFinding, 'finding' | 'cases'>[]): readonly BadMember[] {
   const replies = findings.flatMap(({ finding, cases }) => cases.flatMap((testCase) => badReplyOf(view, finding, testCase) ?? []));
-  return Object.values(groupBy(replies, ({ testCase, prompt }) => JSON.stringify([testCase.cell.part, prompt]))).flatMap((alike) =>
+  return Object.values(groupBy(replies, ({ testCase, prompt }) => JSON.stringify([testCase.test.part, prompt]))).flatMap((alike) =>
     uniq(alike.flatMap(({ members }) => members)).flatMap((member) => badMemberOf(view, member, alike) ?? []),
   );
 }

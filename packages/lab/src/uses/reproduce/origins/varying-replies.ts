@@ -30,7 +30,7 @@ export function withOtherWrongReplies(
     }),
   );
   // Redaction may have changed the text of a reply that passed.
-  const results = view.cells.flatMap(({ verdict, repeats = [] }) => [verdict, ...repeats]);
+  const results = view.cases.flatMap(({ result, repeats = [] }) => [result, ...repeats]);
   const passedKeys = new Set(results.flatMap(({ status, evidence }) => (status === 'pass' ? evidence : [])));
   function isWrong(request: SentRequest): boolean {
     const { observation, kind } = request;

@@ -15,8 +15,8 @@ import type { StoredCases } from './stored-cases.js';
 const EXIT_INCONCLUSIVE = 2;
 
 /** Whether the run was inconclusive because the machine was too busy. A user would repeat such a run. */
-function wasTooBusy({ document, view: { cells } }: RunChecksResult): boolean {
-  return document.exitCode === EXIT_INCONCLUSIVE && cells.some(({ verdict }) => verdict.data['because'] === 'busy');
+function wasTooBusy({ document, view: { cases } }: RunChecksResult): boolean {
+  return document.exitCode === EXIT_INCONCLUSIVE && cases.some(({ result }) => result.data['because'] === 'busy');
 }
 
 const MAX_RUNS = 3;
