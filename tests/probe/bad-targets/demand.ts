@@ -47,7 +47,7 @@ function demand(view: RunView, target: BadTarget, chatsOnly: boolean): readonly 
   for (const { outcome } of asked) {
     if (outcome.kind === 'answered' && outcome.answer.kind === 'http') expect(outcome.answer.body.length).toBeLessThanOrEqual(64 * 1024);
   }
-  return met.map(({ test }) => ({ check: test.test.check, status: test.result.status }));
+  return met.map(({ test: judged }) => ({ check: judged.test.check, status: judged.result.status }));
 }
 
 /** Puts the target in the place of every node, balancer and neighbour. */

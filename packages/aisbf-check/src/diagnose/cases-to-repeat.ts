@@ -56,15 +56,15 @@ function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxReque
     view.cases.filter((testCase) => isFailedCase(testCase) && isProviderCode(testCase.result.code)).flatMap(providersOf),
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
-  const requestCountOf = (testCase: JudgedCase): number | undefined => {
-    const check = checksById.get(testCase.test.check);
+  const requestCountOf = (judged: JudgedCase): number | undefined => {
+    const check = checksById.get(judged.test.check);
     // `needs` lists alternative sets of side effects. One fully allowed set is enough.
     const isAllowed = check?.needs(view.ctx).some((effects) => effects.every((effect) => effect === 'read' || allow.includes(effect)));
     if (check === undefined || !isAllowed) return undefined;
-    if (!isQuick(view, testCase) || hadRepeatWithoutResult(view, testCase)) return undefined;
-    const { requests, completions } = check.worstCase(testCase.test, view.ctx);
+    if (!isQuick(view, judged) || hadRepeatWithoutResult(view, judged)) return undefined;
+    const { requests, completions } = check.worstCase(judged.test, view.ctx);
     // Chats need the permission `spends`. A provider that has failed gets no more chats, because the nodes might then suspend it.
-    const mayChat = allow.includes('spends') && !providersOf(testCase).some((provider) => failedProviders.has(provider));
+    const mayChat = allow.includes('spends') && !providersOf(judged).some((provider) => failedProviders.has(provider));
     return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
   const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));

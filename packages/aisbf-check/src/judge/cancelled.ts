@@ -19,8 +19,8 @@ export function withoutCancelled(cases: readonly JudgedCase[], { ended }: RunRec
   const hasCutOffRequest = (testCase: JudgedCase): boolean => observationsOf(testCase, responses).some(wasCutOff);
   const cutOffChecks = new Set(cases.filter(hasCutOffRequest).map(({ test }) => test.check));
   // A test that compares nodes needs the responses of its check's other tests too.
-  const lacksResponses = (testCase: JudgedCase): boolean =>
-    !isConclusive(testCase) && (hasCode(testCase, 'inconclusive') ? cutOffChecks.has(testCase.test.check) : hasCutOffRequest(testCase));
+  const lacksResponses = (judged: JudgedCase): boolean =>
+    !isConclusive(judged) && (hasCode(judged, 'inconclusive') ? cutOffChecks.has(judged.test.check) : hasCutOffRequest(judged));
   return cases.map((testCase) => {
     if (!lacksResponses(testCase)) return testCase;
     const result = notEvaluated('withheld', `the run was interrupted: ${signal}`, testCase.result.evidence, { because: 'interrupted' });

@@ -33,18 +33,18 @@ export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRe
   if (departed.length === 0) return cases;
   const reasonOf = (node: ClusterNode): string => `${nodeLabel(node)} left the cluster during the run`;
   const data = { because: 'node-left' };
-  return cases.map((testCase) => {
-    const { factors, result } = testCase;
-    if (result.status === 'not-applicable') return testCase;
+  return cases.map((judged) => {
+    const { factors, result } = judged;
+    if (result.status === 'not-applicable') return judged;
     const own = departed.find(({ id }) => id === factors.node);
     if (own !== undefined) {
-      const isDeclared = declaredSpecNameOf(record.started.cluster, testCase.test) !== undefined;
-      if (!isDeclared) return { ...testCase, result: notApplicable('withheld', reasonOf(own), [], data) };
+      const isDeclared = declaredSpecNameOf(record.started.cluster, judged.test) !== undefined;
+      if (!isDeclared) return { ...judged, result: notApplicable('withheld', reasonOf(own), [], data) };
       const keepsResult = result.status === 'pass' || result.status === 'not-evaluated';
-      return keepsResult ? testCase : { ...testCase, result: notEvaluated('withheld', reasonOf(own), [], data) };
+      return keepsResult ? judged : { ...judged, result: notEvaluated('withheld', reasonOf(own), [], data) };
     }
     const evidence = result.status === 'pass' ? [] : result.evidence.flatMap((key) => responses.get(key) ?? []);
     const involved = departed.find(({ id }) => evidence.some((observation) => isLostAt(id, observation)));
-    return involved === undefined ? testCase : { ...testCase, result: notEvaluated('withheld', reasonOf(involved), [], data) };
+    return involved === undefined ? judged : { ...judged, result: notEvaluated('withheld', reasonOf(involved), [], data) };
   });
 }

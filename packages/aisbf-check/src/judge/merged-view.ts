@@ -50,9 +50,9 @@ function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: r
 
 /** Test cases get the name of their vantage point, so that their ids are unique in the merged run. */
 function toVantageView(vantage: string, { cases, ...view }: RunView): VantageView {
-  const labelled = cases.map((testCase): JudgedCase => {
-    const test = { ...testCase.test, vantage };
-    return { ...testCase, test, id: caseId(test) };
+  const labelled = cases.map((judged): JudgedCase => {
+    const test = { ...judged.test, vantage };
+    return { ...judged, test, id: caseId(test) };
   });
   return { ...view, vantage, cases: labelled };
 }

@@ -126,7 +126,7 @@ export function casesWithIds(view: RunView, ids: Iterable<CaseId>): readonly Jud
 
 /** Returns the nodes that this run probed (neither draining nor filtered out), in the order of the cluster file. */
 export const probedNodesOf = memoizePerObject((view: RunView): readonly string[] => {
-  const probed = new Set(view.cases.map((testCase) => testCase.test.node));
+  const probed = new Set(view.cases.map((judged) => judged.test.node));
   return view.ctx.cluster.nodes.filter((node) => node.drain === undefined && probed.has(node.id)).map((node) => node.id);
 });
 
@@ -143,7 +143,7 @@ export const casesOfCheck = <Id extends string>(
 
 /** Returns the test cases of the nodes' health endpoint. The test cases with a `part` test new connections, and are left out. */
 export const healthCases = memoizePerObject((view: RunView): readonly JudgedCase[] =>
-  casesOfCheck(view, 'node-health').filter((testCase) => testCase.test.part === undefined),
+  casesOfCheck(view, 'node-health').filter((judged) => judged.test.part === undefined),
 );
 
 export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[] => byProbedNode(view).get(node) ?? [];
@@ -151,8 +151,8 @@ export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[
 /** The check `route-matrix` sends a chat to every route on every node. These checks compare the same chats with the user's limits. */
 const LIMIT_CHECKS: readonly CheckId[] = ['latency', 'cost'];
 
-export const isChat = (testCase: JudgedCase): boolean =>
-  testCase.test.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
+export const isChat = (judged: JudgedCase): boolean =>
+  judged.test.route !== undefined && isOfCheck(judged, 'route-matrix', ...LIMIT_CHECKS);
 
 const chatKey = ({ test: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
 
@@ -161,11 +161,9 @@ const chatKey = ({ test: { node, identity, route, entry } }: JudgedCase): string
  * If a chat succeeded but exceeded a limit, the failed test case of that limit takes its place.
  */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
-  const matrixChats = casesOfCheck(view, 'route-matrix').filter(
-    (testCase) => testCase.test.entry === entry && testCase.test.route !== undefined,
-  );
+  const matrixChats = casesOfCheck(view, 'route-matrix').filter((judged) => judged.test.entry === entry && judged.test.route !== undefined);
   const overLimit = LIMIT_CHECKS.flatMap((check) => casesOfCheck(view, check)).filter(
-    (testCase) => isFailedCase(testCase) && testCase.test.entry === entry,
+    (judged) => isFailedCase(judged) && judged.test.entry === entry,
   );
   if (overLimit.length === 0) return matrixChats;
   // The list is reversed so that the first exceeded limit of a chat wins.
@@ -186,7 +184,7 @@ export const balancerChats = memoizePerObject((view: RunView) => chats(view, 'ba
 
 /** Returns the test case that sends a series of read requests through the balancer and counts the responses. */
 export const balancerReadsCase = (view: RunView): JudgedCase | undefined =>
-  casesOfCheck(view, 'balancer-parity').find((testCase) => testCase.test.part === 'answers');
+  casesOfCheck(view, 'balancer-parity').find((judged) => judged.test.part === 'answers');
 
 /** Returns how many of the balancer's requests are known to have gone to the node, and how many of those failed. */
 export function balancerRequestCountsOf(view: RunView, node: string): { readonly failed: number; readonly of: number } {
@@ -196,17 +194,17 @@ export function balancerRequestCountsOf(view: RunView, node: string): { readonly
 }
 
 export const balancerReachCases = (view: RunView): readonly JudgedCase[] =>
-  casesOfCheck(view, 'balancer-parity').filter((testCase) => testCase.test.part === 'reach');
+  casesOfCheck(view, 'balancer-parity').filter((judged) => judged.test.part === 'reach');
 
 export const tokenAcceptanceCases = (view: RunView): readonly JudgedCase[] =>
-  casesOfCheck(view, 'identities').filter((testCase) => testCase.test.part === 'accepted');
+  casesOfCheck(view, 'identities').filter((judged) => judged.test.part === 'accepted');
 
 export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
   directChatsByIdentityAndRoute(view).get(identityAndRouteKey(testCase)) ?? [];
 
 /** Returns the node that served the test case, if the test case or the balancer's header names it. */
-export const servingNodeOf = (testCase: JudgedCase): string | undefined =>
-  testCase.test.node ?? testCase.factors.node ?? dataString(testCase, 'servedNode');
+export const servingNodeOf = (judged: JudgedCase): string | undefined =>
+  judged.test.node ?? judged.factors.node ?? dataString(judged, 'servedNode');
 
 /** Returns every provider that a test case may have reached. If the route's providers are unknown, it returns those named in the response. */
 export const providersOf = (testCase: JudgedCase): readonly string[] => {

@@ -35,10 +35,10 @@ export function columnOf({ test }: JudgedCase): string {
 }
 
 /** True if only the balancer serves the path of a spec. In an older record, such a test does not apply. */
-export const leavesNodeUntested = (testCase: JudgedCase): boolean =>
-  isSpecCase(testCase) &&
-  testCase.test.entry === 'direct' &&
-  (testCase.result.data['because'] === 'balancer-path' || testCase.result.status === 'not-applicable');
+export const leavesNodeUntested = (judged: JudgedCase): boolean =>
+  isSpecCase(judged) &&
+  judged.test.entry === 'direct' &&
+  (judged.result.data['because'] === 'balancer-path' || judged.result.status === 'not-applicable');
 
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   const status = mergeStatuses(cases.map(({ result }) => result.status));
@@ -55,10 +55,10 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
 }
 
 /** True for a comparison that a node lost to the majority, although the findings blame only other nodes for it. */
-function isOutvotedButRight(view: RunView, testCase: JudgedCase, { findings }: Document): boolean {
-  if (!isOutvoted(view, testCase)) return false;
-  const { check, node, part = '' } = testCase.test;
-  const related = findings.filter(({ checks, specs }) => checks.includes(check) && (!isSpecCase(testCase) || specs?.includes(part)));
+function isOutvotedButRight(view: RunView, judged: JudgedCase, { findings }: Document): boolean {
+  if (!isOutvoted(view, judged)) return false;
+  const { check, node, part = '' } = judged.test;
+  const related = findings.filter(({ checks, specs }) => checks.includes(check) && (!isSpecCase(judged) || specs?.includes(part)));
   const blamesOtherNodes = ({ culprits }: Finding): boolean =>
     culprits.length > 0 && culprits.every(({ factor, level }) => factor === 'node' && level !== node);
   return node !== undefined && related.length > 0 && related.every(blamesOtherNodes);

@@ -44,7 +44,8 @@ function testedCustomPrompt({ view, entry }: Traffic): boolean {
 
 const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
   view.cases.some(
-    (test) => test.test.entry === entry && isConclusive(test) && specOf(test, view)?.steps.some(({ action }) => action.kind === 'chat'),
+    (judged) =>
+      judged.test.entry === entry && isConclusive(judged) && specOf(judged, view)?.steps.some(({ action }) => action.kind === 'chat'),
   );
 
 const countsUsage = ({ view, entry }: Traffic): boolean =>

@@ -6,8 +6,8 @@ import { memoizePerObject } from '../model/once.js';
 /** The cluster file says that this identity does not call the route, or that this node gets no traffic. */
 const RULED_OUT = ['not-a-caller', 'standby'];
 
-const lacksResult = (check: Check, testCase: JudgedCase): boolean =>
-  !isConclusive(testCase) && !RULED_OUT.includes(dataString(testCase, 'because') ?? '') && check.isBeyondTitle?.(testCase.test) !== true;
+const lacksResult = (check: Check, judged: JudgedCase): boolean =>
+  !isConclusive(judged) && !RULED_OUT.includes(dataString(judged, 'because') ?? '') && check.isBeyondTitle?.(judged.test) !== true;
 
 function reasonOf(view: RunView, check: Check): string | undefined {
   const testCases = casesOfCheck(view, check.id);

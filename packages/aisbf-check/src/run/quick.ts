@@ -62,11 +62,11 @@ function auditsOfRequests(view: RunView, cases: readonly JudgedCase[]): readonly
 const SYMPTOMS: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
 
 /** True if a node rejected a token as unknown, and accepted it in another request. */
-function isRejectedOnlySometimes(view: RunView, testCase: JudgedCase): boolean {
-  const { node = '', identity } = testCase.test;
+function isRejectedOnlySometimes(view: RunView, judged: JudgedCase): boolean {
+  const { node = '', identity } = judged.test;
   const isAccepted = (other: JudgedCase): boolean =>
     other.test.identity === identity && isPassedCase(other) && (isChat(other) || isTokenProbe(other) || other.test.check === SPECS_CHECK);
-  return isUnknownToken(testCase) && directCasesOn(view, node).some(isAccepted);
+  return isUnknownToken(judged) && directCasesOn(view, node).some(isAccepted);
 }
 
 /** Returns the tests that can prove a cause, or undefined if it is proven. */

@@ -13,12 +13,12 @@ import { declaredSpecNameOf } from '../specs/short-forms.js';
 import { casesThatShow } from './tested-again.js';
 
 /** A spec may have failed before its last step, and a check may pass on weaker evidence than that of its failure. */
-function effectsNeededBy(testCase: JudgedCase, { ctx, checks, responses }: RunView): readonly Effect[] {
-  const name = declaredSpecNameOf(ctx.cluster, testCase.test);
+function effectsNeededBy(judged: JudgedCase, { ctx, checks, responses }: RunView): readonly Effect[] {
+  const name = declaredSpecNameOf(ctx.cluster, judged.test);
   const spec = ctx.cluster.specs?.find((declared) => declared.name === name);
   if (spec !== undefined) return allStepsOf(spec).map(({ effect }) => effect);
-  const used = observationsOf(testCase, responses).map(({ question }) => question.effect);
-  const alternatives = checks?.find(({ id }) => id === testCase.test.check)?.needs(ctx) ?? [];
+  const used = observationsOf(judged, responses).map(({ question }) => question.effect);
+  const alternatives = checks?.find(({ id }) => id === judged.test.check)?.needs(ctx) ?? [];
   const isEnough = alternatives.some((effects) => effects.every((effect) => used.includes(effect)));
   return isEnough ? used : [...used, ...(alternatives[0] ?? [])];
 }

@@ -18,14 +18,14 @@ import {
   type Topic,
 } from '../topic.js';
 
-type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
+type ReadValue = (judged: JudgedCase, view: RunView) => string | undefined;
 
 const fromResults =
   ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
-    casesOfCheck(view, check).flatMap((result) => {
-      if (result.test.node === undefined || result.test.part !== part) return [];
-      return singleSighting(nodeComponent(result.test.node), valueIn(result, view), nameIn?.(result, view));
+    casesOfCheck(view, check).flatMap((judged) => {
+      if (judged.test.node === undefined || judged.test.part !== part) return [];
+      return singleSighting(nodeComponent(judged.test.node), valueIn(judged, view), nameIn?.(judged, view));
     });
 
 /** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
@@ -119,10 +119,10 @@ const sessions: Topic = {
 const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>
-    casesOfCheck(view, 'request-size').flatMap((result) => {
-      const component = result.test.node === undefined ? BALANCER : nodeComponent(result.test.node);
+    casesOfCheck(view, 'request-size').flatMap((judged) => {
+      const component = judged.test.node === undefined ? BALANCER : nodeComponent(judged.test.node);
       const testedSize = String(view.ctx.cluster.entry?.maxBodyBytes);
-      return singleSighting(component, yesUnless('size-refused')(result, view), testedSize);
+      return singleSighting(component, yesUnless('size-refused')(judged, view), testedSize);
     }),
   compare: compareYesOrNo('now accepts requests of the declared size', 'now rejects requests of the declared size'),
 };

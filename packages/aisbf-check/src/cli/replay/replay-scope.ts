@@ -39,7 +39,7 @@ export function checksToReplay(
   const wholeChecks = new Set(ofFindings.filter(isBuiltIn).map(({ test }) => test.check));
   const tests = new Set([...cases, ...ofFindings].flatMap(({ test }) => [testNameOf(view, test), specNameOfCachedAnswer(test)]));
   // The diagnosis rules causes out with the first stage.
-  const isControl = (testCase: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(testCase) && stageOf(testCase.test) === 'verify';
+  const isControl = (judged: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(judged) && stageOf(judged.test) === 'verify';
   const isOfFinding = ({ test }: JudgedCase): boolean => wholeChecks.has(test.check) || tests.has(testNameOf(view, test));
   const needed = view.cases.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
   const nodes = nodeChangesBetween(started.cluster, cluster);

@@ -117,7 +117,9 @@ function missingProof({ finding, cases }: ChosenFinding, found: FindingState | u
   if (missing !== undefined) return `this run could not use all that the recorded one did ${missing.spec}`;
   if (recurrence !== undefined) return `it may have passed by chance: ${recurrence}`;
   const names = new Set(cases.map(({ test }) => testNameOf(recorded.view, test)));
-  const open = replay.view.cases.find((test) => isUntested && isLeftOpen(test, replay) && names.has(testNameOf(replay.view, test.test)));
+  const open = replay.view.cases.find(
+    (judged) => isUntested && isLeftOpen(judged, replay) && names.has(testNameOf(replay.view, judged.test)),
+  );
   if (open !== undefined) return `${testNameOf(replay.view, open.test)} has no result on ${open.test.node ?? 'the balancer'}`;
   const { exitCode, findings } = replay.document;
   if (cases.length > 0 || exitCode === 0) return undefined;

@@ -20,14 +20,13 @@ import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /** True if the test case tests what the user declared for a route: its chat, its limits, or its stream. */
-export const testsDeclaredRoute = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
-  isChat(testCase) ||
-  (isOfCheck(testCase, 'streaming') &&
-    ctx.cluster.routes.some(({ id, expect }) => id === testCase.test.route && expect.streaming === true));
+export const testsDeclaredRoute = ({ ctx }: RunView, judged: JudgedCase): boolean =>
+  isChat(judged) ||
+  (isOfCheck(judged, 'streaming') && ctx.cluster.routes.some(({ id, expect }) => id === judged.test.route && expect.streaming === true));
 
 /** True if the run is inconclusive unless this test case has a result. */
-export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
-  testsDeclaredRoute(view, testCase) || specOf(view.ctx.cluster, testCase.test)?.severity === 'error';
+export const mustHaveResult = (view: RunView, judged: JudgedCase): boolean =>
+  testsDeclaredRoute(view, judged) || specOf(view.ctx.cluster, judged.test)?.severity === 'error';
 
 /** True if the chat was not sent because its provider had already failed, and another failure could make the nodes suspend that provider. */
 export const isSkippedForProvider = (testCase: JudgedCase): boolean =>

@@ -18,7 +18,7 @@ const caseGrouperFor = memoizePerObject((view: RunView) => {
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
     const cached = cache.get(fields.join());
     if (cached !== undefined) return cached;
-    const groups = groupedBy(evaluatedCases, (testCase) => caseKeyBy(fields, testCase.test));
+    const groups = groupedBy(evaluatedCases, (judged) => caseKeyBy(fields, judged.test));
     cache.set(fields.join(), groups);
     return groups;
   };

@@ -23,7 +23,8 @@ const isSuspect = ({ suspects }: Failure, node: string): boolean =>
   suspects.some(({ factor, level }) => factor === 'node' && level === node);
 
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
-  const wentThroughBalancer = failure.testCase.test.entry === 'balancer';
+  const { test } = failure.testCase;
+  const wentThroughBalancer = test.entry === 'balancer';
   if (wentThroughBalancer) return to.kind === 'balancer';
   const namesNode = failure.suspects.some(({ factor }) => factor === 'node');
   return to.kind === 'node' && (!namesNode || isSuspect(failure, to.id));
@@ -107,14 +108,14 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
   ]);
   const spec = cases.find(({ test }) => test.check === SPECS_CHECK)?.test.part;
   if (spec !== undefined && isOfEndedLab(view)) return safeRerunCommand(view, { spec }) ?? '';
-  for (const testCase of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
+  for (const judged of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
     // Each vantage point has its own addresses for the cluster.
-    const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.test.vantage) ?? view;
-    const [firstKey] = testCase.result.evidence;
+    const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === judged.test.vantage) ?? view;
+    const [firstKey] = judged.result.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
     // The request of a less relevant test would not show this failure.
     if (request?.kind === 'http' && !isSafeToSendByHand(view, request)) return '';
-    const command = request && commandOf({ view: viewOfLocation, testCase, suspects: culprits }, request);
+    const command = request && commandOf({ view: viewOfLocation, testCase: judged, suspects: culprits }, request);
     if (command !== undefined && !holdsRedacted(command)) return command;
   }
   if (spec !== undefined) return safeRerunCommand(view, { spec }) ?? '';

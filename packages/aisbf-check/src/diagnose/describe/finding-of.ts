@@ -81,7 +81,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
       return next();
     },
     evidence: { ...evidenceOf(view, claim, withoutRepeats(view, claim, compact(facts))), ...omitUndefined({ quote }) },
-    checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.test.check)),
+    checks: unique(casesWithIds(view, claim.explains).map((judged) => judged.test.check)),
     ...specFailuresIn(view, claim.explains),
     waived: null,
   };

@@ -6,7 +6,7 @@ import type { Claim } from '../rule.js';
 
 function passesOfSameChecks(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
   const checks = new Set(failures.map(({ test }) => test.check));
-  return view.cases.filter((testCase) => isPassedCase(testCase) && checks.has(testCase.test.check));
+  return view.cases.filter((judged) => isPassedCase(judged) && checks.has(judged.test.check));
 }
 
 /** Returns the nodes on which the run saw what the title says. For the balancer, that is a test that passes directly. */

@@ -13,9 +13,9 @@ function standsInEveryPath(view: RunView, suspects: readonly Suspect[]): boolean
   return suspects.length === suspectedNodes.length && probedNodesOf(view).every((node) => suspectedNodes.includes(node));
 }
 
-function failedInPart(view: RunView, testCase: JudgedCase): boolean {
-  const goesThroughBalancer = testCase.test.entry === 'balancer';
-  const successes = httpExchanges(observationsOf(testCase, view.responses))
+function failedInPart(view: RunView, judged: JudgedCase): boolean {
+  const goesThroughBalancer = judged.test.entry === 'balancer';
+  const successes = httpExchanges(observationsOf(judged, view.responses))
     .filter(({ request }) => (request.to.kind === 'balancer') === goesThroughBalancer)
     .map(({ http }) => http !== undefined && http.status < 300);
   return successes.includes(true) && successes.includes(false);

@@ -9,19 +9,19 @@ import type { TestResult } from '../../model/test-result.js';
 
 const MAX_LISTED = 4;
 
-const isFailedSpec = (testCase: JudgedCase): testCase is JudgedCase & { readonly result: TestResult<SpecKind> } =>
-  testCase.test.check === SPECS_CHECK && isFailedCase(testCase);
+const isFailedSpec = (judged: JudgedCase): judged is JudgedCase & { readonly result: TestResult<SpecKind> } =>
+  judged.test.check === SPECS_CHECK && isFailedCase(judged);
 
 /** Lists the expectations of specs that these test cases did not meet. */
 export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Finding, 'unmet'> {
   const wasBusy = (view.record.ended?.observer?.starved.length ?? 0) > 0;
   const failures = casesWithIds(view, ids)
     .filter(isFailedSpec)
-    .flatMap((testCase) =>
-      (testCase.result.data.unmetExpectations ?? [])
+    .flatMap((judged) =>
+      (judged.result.data.unmetExpectations ?? [])
         // A delay has been cleared of this machine's own pauses only if it decided the result.
-        .filter(({ isLate }) => !(isLate && wasBusy) || hasCode(testCase, 'too-slow'))
-        .map((unmet) => ({ spec: testCase.test.part ?? '', ...omit(unmet, ['isLate']) })),
+        .filter(({ isLate }) => !(isLate && wasBusy) || hasCode(judged, 'too-slow'))
+        .map((unmet) => ({ spec: judged.test.part ?? '', ...omit(unmet, ['isLate']) })),
     );
   const groups = groupedBy(failures, ({ spec, expectation, status }) => JSON.stringify([spec, expectation, status]));
   const unmet = [...groups.values()].flatMap((group) => {

@@ -28,10 +28,10 @@ export interface ValueDifference {
 const DIFF_LINE = /^([-+~]) (?:([^"[{].*?): )?(.*)$/s;
 
 /** A line that holds no values, such as the count of omitted lines, gives a difference without values. */
-function readLine(testCase: JudgedCase, line: string): ValueDifference {
+function readLine(judged: JudgedCase, line: string): ValueDifference {
   const [, sign, path = '', text = ''] = DIFF_LINE.exec(line) ?? [];
   const [, from, to] = (sign === '~' && /^(.*?) -> (.*)$/s.exec(text)) || [];
-  const item = testCase.test.part ?? '';
+  const item = judged.test.part ?? '';
   const member = item === 'rotations' ? memberSchema.safeParse(attempt((): unknown => JSON.parse(text))[1]).data : undefined;
   const value = member === undefined ? text : String(member.weight);
   return {
@@ -39,8 +39,8 @@ function readLine(testCase: JudgedCase, line: string): ValueDifference {
     path,
     ...(member && { member }),
     sides: [
-      { nodes: dataStrings(testCase, 'nodes'), value: sign === '+' ? value : to },
-      { nodes: dataStrings(testCase, 'comparedWith'), value: sign === '-' ? value : from },
+      { nodes: dataStrings(judged, 'nodes'), value: sign === '+' ? value : to },
+      { nodes: dataStrings(judged, 'comparedWith'), value: sign === '-' ? value : from },
     ],
   };
 }
@@ -61,7 +61,7 @@ export function valueDifferencesOf(view: RunView, claim: Claim): readonly ValueD
   const all = differencesOf(view, claim);
   const comparisons = all.some(isOfSetting) ? all.filter(isOfSetting) : all;
   const groupsOf = (testCase: JudgedCase) => [dataStrings(testCase, 'nodes'), dataStrings(testCase, 'comparedWith')].toSorted().join(' ');
-  return uniqBy(comparisons, (testCase) => `${testCase.test.part} ${groupsOf(testCase)}`).flatMap((testCase) =>
+  return uniqBy(comparisons, (judged) => `${judged.test.part} ${groupsOf(judged)}`).flatMap((testCase) =>
     pairWeights(dataStrings(testCase, 'diff').map((line) => readLine(testCase, line))),
   );
 }

@@ -39,17 +39,17 @@ const SKIP_REASONS_AFTER_FAILURE = [
  * A chat with beta is skipped because an earlier chat with beta failed, so it is blocked.
  * A chat that is skipped for lack of a permission or of budget is not.
  */
-export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
-  const { status } = testCase.result;
+export function isBlockedByOtherFailure(judged: JudgedCase): boolean {
+  const { status } = judged.result;
   const ranWithoutResult = status === 'unknown';
-  if (ranWithoutResult) return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
+  if (ranWithoutResult) return hasCode(judged, 'inconclusive', 'in-cooldown', 'query-failed');
   const wasSkipped = status === 'not-evaluated';
   if (!wasSkipped) return false;
-  if (hasCode(testCase, 'withheld')) return dataFieldIs(testCase, 'because', ...SKIP_REASONS_AFTER_FAILURE);
+  if (hasCode(judged, 'withheld')) return dataFieldIs(judged, 'because', ...SKIP_REASONS_AFTER_FAILURE);
   // A missing prerequisite can also be the code itself. It is taken for the effect of a failure, with one exception: the test of whether
   // the balancer reaches a node needs a header that names the node, and a healthy balancer may not send one.
-  const testsBalancerReach = testCase.test.part === 'reach';
-  return hasCode(testCase, 'need-missing') && !testsBalancerReach;
+  const testsBalancerReach = judged.test.part === 'reach';
+  return hasCode(judged, 'need-missing') && !testsBalancerReach;
 }
 
 /**

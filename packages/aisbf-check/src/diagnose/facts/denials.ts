@@ -37,9 +37,9 @@ export const isOutsideTokenScope = (view: RunView, testCase: JudgedCase): boolea
   DENIALS_OF_KNOWN_TOKEN.includes(denialOfCase(view, testCase));
 
 /** Returns the permission for whose lack a node denied the request, if the run has read from MySQL that the caller has it. */
-export function wronglyDeniedPermission(view: RunView, testCase: JudgedCase): 'role admin' | 'scope api' | 'scope mcp' | undefined {
-  const { identity } = testCase.test;
-  switch (denialOfCase(view, testCase)) {
+export function wronglyDeniedPermission(view: RunView, judged: JudgedCase): 'role admin' | 'scope api' | 'scope mcp' | undefined {
+  const { identity } = judged.test;
+  switch (denialOfCase(view, judged)) {
     case 'role-lacks-admin':
       return isAdminInMysql(view, identity) ? 'role admin' : undefined;
     case 'scope-lacks-api':

@@ -25,22 +25,22 @@ const toList = (level: string | undefined): readonly string[] => (level === unde
  * @example
  * A chat on aisbf-3 over a rotation of alpha and beta has `['aisbf-3']` for the factor `node`, and `['alpha', 'beta']` for `provider`.
  */
-export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly string[] {
+export function levelsOf(judged: JudgedCase, factor: FactorName): readonly string[] {
   switch (factor) {
     case 'node':
-      return responsibleNodesOf(testCase);
+      return responsibleNodesOf(judged);
     case 'identity':
     case 'route':
     case 'entry':
     case 'vantage':
-      return toList(testCase.test[factor]);
+      return toList(judged.test[factor]);
     case 'spec':
       // `part` tells the test cases of one check apart, and here it holds the spec's name.
-      return toList(testCase.test.part);
+      return toList(judged.test.part);
     case 'provider':
-      return providersOf(testCase);
+      return providersOf(judged);
     case 'environment':
-      return toList(environmentOf(testCase));
+      return toList(environmentOf(judged));
     default:
       // Only the GLOBAL_FACTORS remain.
       return [ANY_LEVEL];
@@ -63,12 +63,12 @@ function responsibleNodesOf(testCase: JudgedCase): readonly string[] {
 const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly (string | undefined)[] = ['declared', 'strays'];
 
 /** An environment is a cluster, such as staging, that shares a store with this one. A test case about one has its name in `part`. */
-function environmentOf(testCase: JudgedCase): string | undefined {
-  const namedByResult = dataString(testCase, 'environment');
+function environmentOf(judged: JudgedCase): string | undefined {
+  const namedByResult = dataString(judged, 'environment');
   if (namedByResult !== undefined) return namedByResult;
-  const { check, part } = testCase.test;
+  const { check, part } = judged.test;
   // Most parts of this check are about our own database.
-  if (check === 'shared-database') return testCase.factors.environment;
+  if (check === 'shared-database') return judged.factors.environment;
   return PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part) ? undefined : part;
 }
 

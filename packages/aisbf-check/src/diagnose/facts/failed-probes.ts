@@ -70,8 +70,8 @@ function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagno
   return idsExplainedByFindings.has(testCase.id) && !wasRefusedForCooldown(testCase, view);
 }
 
-export const passedWithExpectedError = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
-  isPassedCase(testCase) && ctx.cluster.routes.some(({ id, expect }) => id === testCase.test.route && expect.status !== 200);
+export const passedWithExpectedError = ({ ctx }: RunView, judged: JudgedCase): boolean =>
+  isPassedCase(judged) && ctx.cluster.routes.some(({ id, expect }) => id === judged.test.route && expect.status !== 200);
 
 /** Suspects of other kinds than these, such as a route, account for no probe. */
 function mayHaveCaused({ factor, level: name }: Suspect, { question: request, outcome }: Observation): boolean {

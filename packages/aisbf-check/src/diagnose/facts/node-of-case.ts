@@ -35,9 +35,9 @@ export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean 
  * @example
  * aisbf-3 refuses every connection to its own address from the middle of the run on, while the balancer still reaches it: `stopped`.
  */
-export function nodePatternOf(view: RunView, testCase: JudgedCase): PatternName | undefined {
-  if (isOnOneOf(nodesStoppedAtOwnAddress(view), testCase)) return 'stopped';
-  return failurePatternAt(view, 'node', testCase.test.node);
+export function nodePatternOf(view: RunView, judged: JudgedCase): PatternName | undefined {
+  if (isOnOneOf(nodesStoppedAtOwnAddress(view), judged)) return 'stopped';
+  return failurePatternAt(view, 'node', judged.test.node);
 }
 
 const nodesStoppedAtOwnAddress = memoizePerObject(

@@ -36,7 +36,7 @@ export const unreachableNodes = memoizePerObject(
 );
 
 function neverResponded(view: RunView, node: string): boolean {
-  const healthGotNoResponse = healthCases(view).some((testCase) => testCase.test.node === node && failedWith(testCase, 'no-answer'));
+  const healthGotNoResponse = healthCases(view).some((judged) => judged.test.node === node && failedWith(judged, 'no-answer'));
   if (!healthGotNoResponse) return false;
   const cases = directCasesOn(view, node).filter(showsWhetherNodeResponds);
   if (cases.some(isPassedCase)) return false;
@@ -54,7 +54,7 @@ export const timedOut = (testCase: JudgedCase): boolean =>
 
 /** True if these test cases include a passed test of new connections to a node. */
 export const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
-  cases.some((testCase) => testCase.test.part === 'connections' && isPassedCase(testCase));
+  cases.some((judged) => judged.test.part === 'connections' && isPassedCase(judged));
 
 /**
  * Finds the nodes that do not check tokens.

@@ -39,7 +39,7 @@ export const nodesFailingEveryChat = memoizePerObject(
 function failsEveryChat(view: RunView, node: string): boolean {
   const routeCases = directChatsOn(view, node);
   if (routeCases.length === 0 || routeCases.some(isPassedCase)) return false;
-  const passesHealthCheck = healthCases(view).some((testCase) => testCase.test.node === node && isPassedCase(testCase));
+  const passesHealthCheck = healthCases(view).some((judged) => judged.test.node === node && isPassedCase(judged));
   if (!passesHealthCheck) return false;
   return controlChatsBlameNode(view, node) || routeCasesBlameNode(view, routeCases);
 }

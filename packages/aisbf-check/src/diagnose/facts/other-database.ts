@@ -41,9 +41,9 @@ export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean
   return isUserCaseOrUsersEntry(view, testCase) || dataString(testCase, 'kind') === 'user';
 }
 
-function isUserCaseOrUsersEntry(view: RunView, testCase: JudgedCase): boolean {
-  const { identity, part } = testCase.test;
-  if (identity === undefined && isOfCheck(testCase, 'consistency')) {
+function isUserCaseOrUsersEntry(view: RunView, judged: JudgedCase): boolean {
+  const { identity, part } = judged.test;
+  if (identity === undefined && isOfCheck(judged, 'consistency')) {
     // Such a test case has the id of an entry of the cluster file in `part`. The entry names its caller in `as`.
     const entry = view.ctx.cluster.consistency.find(({ id }) => id === part);
     return isUser(view, entry?.as);

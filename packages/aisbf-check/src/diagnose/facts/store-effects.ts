@@ -47,11 +47,11 @@ const DATABASE_CHECKS: readonly CheckId[] = [
   'dashboard-session',
 ];
 
-function needsDatabase(view: RunView, testCase: JudgedCase): boolean {
-  if (isOfCheck(testCase, ...DATABASE_CHECKS)) return true;
+function needsDatabase(view: RunView, judged: JudgedCase): boolean {
+  if (isOfCheck(judged, ...DATABASE_CHECKS)) return true;
   // A node finds only global tokens in its own file. It looks up any other token in the database, be it a user's or a wrong one.
   // `part` names the test within its check. The tests with a made-up token have no identity, and names that begin with `wrong-token`.
-  const { identity, part = '' } = testCase.test;
+  const { identity, part = '' } = judged.test;
   const sendsWrongToken = identity === undefined && part.startsWith('wrong-token');
   return isUser(view, identity) || sendsWrongToken;
 }
@@ -104,12 +104,12 @@ export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
  * True if the test case gets a server error with a 5xx status on every node that it ran on, and depends on MySQL in any way: its check
  * tests MySQL, one of its requests uses it, or its caller is a user.
  */
-export function isErrorOfEveryNode(view: RunView, testCase: JudgedCase): boolean {
+export function isErrorOfEveryNode(view: RunView, judged: JudgedCase): boolean {
   const failedWith5xx = (onNode: JudgedCase): boolean => isServerError(onNode) && has5xxStatus(onNode);
-  if (testCase.test.node === undefined || !failedWith5xx(testCase)) return false;
-  const { byCheck, byToken } = neededStores(view, testCase);
+  if (judged.test.node === undefined || !failedWith5xx(judged)) return false;
+  const { byCheck, byToken } = neededStores(view, judged);
   if (![...byCheck, ...byToken].includes('mysql')) return false;
-  const idOnEachNode = probedNodesOf(view).map((node) => caseId({ ...testCase.test, node }));
+  const idOnEachNode = probedNodesOf(view).map((node) => caseId({ ...judged.test, node }));
   return casesWithIds(view, idOnEachNode).every(failedWith5xx);
 }
 
@@ -122,12 +122,12 @@ export function cacheCasesBlockedByRedis(view: RunView): readonly JudgedCase[] {
 }
 
 /** Returns the store, `mysql` or `redis`, that a test case could not reach. Returns undefined if that is not its result. */
-export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
-  if (!hasCode(testCase, 'store-unreachable')) return undefined;
+export function unresponsiveStoreOf(judged: JudgedCase): string | undefined {
+  if (!hasCode(judged, 'store-unreachable')) return undefined;
   // The name of the failed setting, such as `mysql.url`, is more reliable than the check: a check of Redis may read MySQL first.
-  const setting = dataString(testCase, 'setting');
+  const setting = dataString(judged, 'setting');
   if (setting !== undefined) return setting.split('.')[0];
   // The check `clock-skew` names the store whose clock it reads in `part`.
-  const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.test.part === 'redis';
+  const testsRedis = isOfCheck(judged, ...REDIS_CHECKS) || judged.test.part === 'redis';
   return testsRedis ? 'redis' : 'mysql';
 }

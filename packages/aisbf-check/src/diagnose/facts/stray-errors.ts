@@ -24,7 +24,7 @@ export function testsSurviveOn(view: RunView, node: string, provider: string): b
     return isFailedCase(test) ? chat !== undefined && isCompleted(chat) : respondersOf(test).some(worksThere);
   }
   return view.cases
-    .filter((test) => (test.test.node ?? node) === node && providersOf(test).includes(provider))
+    .filter((judged) => (judged.test.node ?? node) === node && providersOf(judged).includes(provider))
     .filter(({ test }) => declaredSpecNameOf(view.ctx.cluster, test) !== undefined)
     .every(survives);
 }

@@ -57,7 +57,7 @@ const areMarketReferences = ({ view, failures }: Match): boolean => failures.eve
 const areRefusedAdmins = (match: Match): boolean => isListed(match) && match.failures.every((chat) => isRefusedAdmin(match.view, chat));
 
 const passedChats = ({ cases }: Match): readonly JudgedCase[] =>
-  cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.test.entry === 'direct' && isPassedCase(testCase));
+  cases.filter((judged) => isOfCheck(judged, 'route-matrix') && judged.test.entry === 'direct' && isPassedCase(judged));
 
 const callersOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap(({ test }) => test.identity ?? []));
 
@@ -79,7 +79,7 @@ export const routeMissing = {
     component: 'route',
     // The rule `missing-role` has taken each `role-missing` that MySQL does not contradict.
     codes: ['route-unknown', 'provider-unknown', 'role-missing'],
-    where: (testCase) => isChat(testCase) && testCase.test.entry === 'direct',
+    where: (judged) => isChat(judged) && judged.test.entry === 'direct',
     splitBy: calledItem,
     when(match) {
       const workingCallers = callersOf(passedChats(match));

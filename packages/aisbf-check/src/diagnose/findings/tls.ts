@@ -13,7 +13,7 @@ const COMPARE_INSTANCES =
   'The instances behind the address of {place} may differ, unless the certificate was replaced during the run. Repeat the command below, or run it against each instance, and give all of them the certificate that works.';
 
 function offeredVersions({ failures }: Match): readonly string[] {
-  const descriptions = failures.map((testCase) => factIfDefined`${testCase.test.node} offers ${joinDistinct(testCase, 'value')}`);
+  const descriptions = failures.map((judged) => factIfDefined`${judged.test.node} offers ${joinDistinct(judged, 'value')}`);
   return unique(descriptions.filter((description) => description !== undefined));
 }
 

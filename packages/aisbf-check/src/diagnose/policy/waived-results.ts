@@ -7,10 +7,10 @@ import { passedOnOtherTarget } from '../claims/declared-routes.js';
 import { isAbout } from './waivers.js';
 
 /** A store or a setting is shared by all tests. A test through the balancer may reach any node. */
-function involves(testCase: JudgedCase, { factor, level }: Suspect): boolean {
-  if (factor === 'node') return (testCase.test.node ?? level) === level;
-  if (factor === 'identity' || factor === 'route' || factor === 'entry') return testCase.factors[factor] === level;
-  return factor !== 'provider' || providersOf(testCase).includes(level);
+function involves(judged: JudgedCase, { factor, level }: Suspect): boolean {
+  if (factor === 'node') return (judged.test.node ?? level) === level;
+  if (factor === 'identity' || factor === 'route' || factor === 'entry') return judged.factors[factor] === level;
+  return factor !== 'provider' || providersOf(judged).includes(level);
 }
 
 function involvesEachKind(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
@@ -37,17 +37,17 @@ function namesOnlyOtherSpecs(finding: Finding, { test }: JudgedCase, { ctx: { cl
  */
 export function waivesMissingResult(
   view: RunView,
-  testCase: JudgedCase,
+  judged: JudgedCase,
   findings: readonly Finding[],
   ownFindings: readonly Finding[],
 ): boolean {
-  const waived = findings.filter((finding) => finding.waived !== null && !namesOnlyOtherSpecs(finding, testCase, view));
+  const waived = findings.filter((finding) => finding.waived !== null && !namesOnlyOtherSpecs(finding, judged, view));
   if (waived.length === 0) return false;
   // Such a test names each provider that is down, and any of them alone would keep it from a result.
-  if (dataString(testCase, 'because') === 'member-down')
-    return providersOf(testCase).every((provider) => waived.some((finding) => ownFindings.includes(finding) && blames(finding, provider)));
-  const isSpec = specOf(view.ctx.cluster, testCase.test) !== undefined;
+  if (dataString(judged, 'because') === 'member-down')
+    return providersOf(judged).every((provider) => waived.some((finding) => ownFindings.includes(finding) && blames(finding, provider)));
+  const isSpec = specOf(view.ctx.cluster, judged.test) !== undefined;
   if (!isSpec) return true;
-  const needsWaivedComponent = waived.some((finding) => ownFindings.includes(finding) || involvesEachKind(testCase, finding.culprits));
-  return needsWaivedComponent || passedOnOtherTarget(view, testCase);
+  const needsWaivedComponent = waived.some((finding) => ownFindings.includes(finding) || involvesEachKind(judged, finding.culprits));
+  return needsWaivedComponent || passedOnOtherTarget(view, judged);
 }

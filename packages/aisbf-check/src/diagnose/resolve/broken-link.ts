@@ -24,10 +24,10 @@ export const keyAcrossVantages = ({ test: { vantage, ...testCase } }: JudgedCase
 const gotNoResponse = (testCase: JudgedCase): boolean => hasCode(testCase, 'no-answer', 'store-unreachable');
 
 /** True if the test case got no response over the link that the claim is about. The balancer (the `entry`) has a link of its own. */
-function failedOnLinkOf(testCase: JudgedCase, { finding }: Claim): boolean {
+function failedOnLinkOf(judged: JudgedCase, { finding }: Claim): boolean {
   const blamesBalancer = finding.culprits.some(({ factor }) => factor === 'entry');
-  const usedBalancer = testCase.test.entry === 'balancer';
-  return gotNoResponse(testCase) && usedBalancer === blamesBalancer;
+  const usedBalancer = judged.test.entry === 'balancer';
+  return gotNoResponse(judged) && usedBalancer === blamesBalancer;
 }
 
 function reachedComponent(testCase: JudgedCase): boolean {

@@ -38,12 +38,12 @@ export function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source
   return endsAtStore && isStoreSymptom;
 }
 
-function usesComponent(view: RunView, testCase: JudgedCase, { kind, id }: Component): boolean {
-  if (kind === 'node') return servingNodeOf(testCase) === id;
+function usesComponent(view: RunView, judged: JudgedCase, { kind, id }: Component): boolean {
+  if (kind === 'node') return servingNodeOf(judged) === id;
   const isBalancer = kind !== 'store';
-  if (isBalancer) return testCase.test.entry === 'balancer';
+  if (isBalancer) return judged.test.entry === 'balancer';
   // A login to the dashboard reads the account from MySQL.
-  if (id === 'mysql' && isOfCheck(testCase, 'dashboard-session')) return true;
-  const { byCheck, byToken } = neededStores(view, testCase);
+  if (id === 'mysql' && isOfCheck(judged, 'dashboard-session')) return true;
+  const { byCheck, byToken } = neededStores(view, judged);
   return [...byCheck, ...byToken].some((store) => store === id);
 }

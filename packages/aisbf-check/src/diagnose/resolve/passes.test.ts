@@ -63,8 +63,8 @@ function allChatsAreSlow(): RunView {
 
 function chatsAreFlaky(): RunView {
   const view = viewOf('healthy-lab');
-  const cases = view.cases.map((testCase) =>
-    testCase.test.check === 'route-matrix' ? { ...testCase, result: { ...testCase.result, flaky: true as const } } : testCase,
+  const cases = view.cases.map((judged) =>
+    judged.test.check === 'route-matrix' ? { ...judged, result: { ...judged.result, flaky: true as const } } : judged,
   );
   return { ...view, cases };
 }

@@ -47,10 +47,8 @@ function wrongAddresses(view: RunView): readonly WrongAddress[] {
  */
 export const blameFileForWrongAddresses: ReviseClaims = (view, claims) => {
   const addresses = wrongAddresses(view);
-  const usesWrongAddress = (testCase: JudgedCase): boolean =>
-    addresses.some(({ node }) =>
-      node === undefined ? testCase.test.entry === 'balancer' : isDirect(testCase) && testCase.test.node === node,
-    );
+  const usesWrongAddress = (judged: JudgedCase): boolean =>
+    addresses.some(({ node }) => (node === undefined ? judged.test.entry === 'balancer' : isDirect(judged) && judged.test.node === node));
   const isEffect = (claim: Claim): boolean => {
     const failures = failuresOf(view, claim);
     const cases = failures.length > 0 ? failures : casesWithIds(view, claim.explains).filter(didNotPass);

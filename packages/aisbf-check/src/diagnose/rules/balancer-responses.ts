@@ -67,10 +67,10 @@ function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boole
 function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[]): readonly JudgedCase[] {
   const errorRequestKeys = new Set(errors.map(({ request }) => request.key));
   const summaryCase = balancerReadsCase(view);
-  const chats = [...casesOfCheck(view, 'route-matrix'), ...casesOfCheck(view, 'streaming')].filter((testCase) => {
-    const [decisiveRequestKey = ''] = testCase.result.evidence;
-    const isFailedOrBlocked = isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
-    return testCase.test.entry === BALANCER && isFailedOrBlocked && errorRequestKeys.has(decisiveRequestKey);
+  const chats = [...casesOfCheck(view, 'route-matrix'), ...casesOfCheck(view, 'streaming')].filter((judged) => {
+    const [decisiveRequestKey = ''] = judged.result.evidence;
+    const isFailedOrBlocked = isFailedCase(judged) || isBlockedByOtherFailure(judged);
+    return judged.test.entry === BALANCER && isFailedOrBlocked && errorRequestKeys.has(decisiveRequestKey);
   });
   const includesSummaryCase =
     summaryCase !== undefined &&
@@ -141,10 +141,10 @@ interface AbortedChat {
 }
 
 function abortedChats(view: RunView, errors: readonly ExchangeWithResponse[]): readonly AbortedChat[] {
-  return casesFailedBy(view, errors).flatMap((testCase) => {
-    const exchange = testCase.test.route === undefined ? undefined : decisiveExchange(view, testCase);
+  return casesFailedBy(view, errors).flatMap((judged) => {
+    const exchange = judged.test.route === undefined ? undefined : decisiveExchange(view, judged);
     if (exchange === undefined) return [];
-    const completedDirectly = sameChatOnEachNode(view, testCase).filter(isPassedCase);
+    const completedDirectly = sameChatOnEachNode(view, judged).filter(isPassedCase);
     const directTimesMs = completedDirectly.flatMap((chat) => decisiveExchange(view, chat)?.tookMs ?? []);
     return directTimesMs.length === 0 ? [] : [{ exchange, directMs: Math.max(...directTimesMs) }];
   });

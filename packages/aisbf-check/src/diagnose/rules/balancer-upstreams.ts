@@ -64,10 +64,10 @@ function claimsForCutOffNodes(view: RunView): readonly Claim[] {
         ...balancerReadsExplainedBy(view, cutOffNodes),
         ...cutOffNodes.flatMap((node) => balancerChatsExplainedBy(view, node, gotNoNodeResponse)),
         ...view.cases.filter(
-          (testCase) =>
-            testCase.test.entry === 'balancer' &&
-            isServedBy(testCase, cutOffNodes) &&
-            (gotNoNodeResponse(testCase) || isBlockedByOtherFailure(testCase)),
+          (judged) =>
+            judged.test.entry === 'balancer' &&
+            isServedBy(judged, cutOffNodes) &&
+            (gotNoNodeResponse(judged) || isBlockedByOtherFailure(judged)),
         ),
       ],
     }),

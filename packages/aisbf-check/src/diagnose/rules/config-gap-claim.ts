@@ -26,19 +26,19 @@ import type { Claim } from '../rule.js';
  * - Its node has the items, and differs from the majority only by having more.
  */
 export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
-  return differences.filter((testCase) => {
-    const { node = '', check, part } = testCase.test;
+  return differences.filter((judged) => {
+    const { node = '', check, part } = judged.test;
     if (gap.lacking.includes(node)) return true;
     if (!gap.having.includes(node)) return false;
-    if (failedWith(testCase, 'differs-no-majority')) return true;
-    const isMajorityLacking = dataStrings(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other));
+    if (failedWith(judged, 'differs-no-majority')) return true;
+    const isMajorityLacking = dataStrings(judged, 'majorityNodes').some((other) => gap.lacking.includes(other));
     if (!isMajorityLacking) return false;
     // A `consistency` comparison is declared by the user, and may be about something else.
-    const diffMentions = (id: string): boolean => dataStrings(testCase, 'diff').some((line) => line.includes(id));
+    const diffMentions = (id: string): boolean => dataStrings(judged, 'diff').some((line) => line.includes(id));
     if (check === 'consistency' && !gap.items.some(({ id }) => diffMentions(id))) return false;
     // If an autoselect was filled on only some nodes, its fallback model often differs too.
     const isFilledAutoselect = part === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
-    return dataFlag(testCase, 'hasOnlyMore') || isFilledAutoselect;
+    return dataFlag(judged, 'hasOnlyMore') || isFilledAutoselect;
   });
 }
 
@@ -69,12 +69,12 @@ function findingOf(view: RunView, { items, having, lacking, emptyKind }: ConfigG
 }
 
 function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly JudgedCase[] {
-  return view.cases.filter((testCase) => {
-    const node = servingNodeOf(testCase);
-    const needsItems = routes.includes(testCase.test.route ?? '');
+  return view.cases.filter((judged) => {
+    const node = servingNodeOf(judged);
+    const needsItems = routes.includes(judged.test.route ?? '');
     const ranOnOtherNode = node !== undefined && !lacking.includes(node);
     if (!needsItems || ranOnOtherNode) return false;
-    return isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'));
+    return isBlockedByOtherFailure(judged) || (isFailedCase(judged) && !hasCode(judged, 'no-answer'));
   });
 }
 

@@ -47,10 +47,10 @@ interface AuthFacts {
 }
 
 /** Returns the identity of a test case. For the check `consistency`, it is the `as` of the cluster file's entry with the id `part`. */
-function identityUsedBy(view: RunView, testCase: JudgedCase): string | undefined {
-  const { identity, part } = testCase.test;
+function identityUsedBy(view: RunView, judged: JudgedCase): string | undefined {
+  const { identity, part } = judged.test;
   if (identity !== undefined) return identity;
-  if (!isOfCheck(testCase, 'consistency')) return undefined;
+  if (!isOfCheck(judged, 'consistency')) return undefined;
   return view.ctx.cluster.consistency.find(({ id }) => id === part)?.as;
 }
 
@@ -63,7 +63,7 @@ function kindShownByRefusals(cases: readonly JudgedCase[]): 'global' | 'user' | 
 
 /** Returns all blocked test cases. The list is empty if an accepted identity of the same kind could have replaced the identity `id`. */
 function blockedWithoutIdentity(view: RunView, authFacts: AuthFacts, id: string): readonly JudgedCase[] {
-  const refused = tokenAcceptanceCases(view).filter((testCase) => testCase.test.identity === id);
+  const refused = tokenAcceptanceCases(view).filter((judged) => judged.test.identity === id);
   const declaredKind = identityOf(view, id)?.kind;
   const trueKind = kindShownByRefusals(refused) ?? declaredKind;
   const substitutes = view.ctx.cluster.identities.filter(
@@ -87,7 +87,7 @@ function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusal
   // Some test cases name no identity. An `unknown-token` rejection in such a test case is not blamed on a user.
   const attributableRefusals = isUser(view, id) ? refusals.filter((refusal) => refusal !== 'unknown-token') : refusals;
   const refusedWithoutIdentity = view.cases.filter(
-    (testCase) => testCase.test.identity === undefined && wasRejectedAs(testCase, ...attributableRefusals),
+    (judged) => judged.test.identity === undefined && wasRejectedAs(judged, ...attributableRefusals),
   );
   return [
     ...failuresOfIdentity,
@@ -137,9 +137,7 @@ function claimsForIdentity(view: RunView, authFacts: AuthFacts, id: string, mist
   if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, authFacts, id, mistake, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
-  const relevantRefusals = isUser(view, id)
-    ? refused.filter((testCase) => !authFacts.onOtherDatabase.has(testCase.test.node ?? ''))
-    : refused;
+  const relevantRefusals = isUser(view, id) ? refused.filter((judged) => !authFacts.onOtherDatabase.has(judged.test.node ?? '')) : refused;
   const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && isFailedCase(testCase));
   if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
   const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
@@ -163,7 +161,7 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
   );
   const users = unique(cases.flatMap(({ test }) => test.identity ?? []));
   const readsDeclaredDatabase = casesOfCheck(view, 'shared-database').some(
-    (testCase) => testCase.test.node !== undefined && isPassedCase(testCase),
+    (judged) => judged.test.node !== undefined && isPassedCase(judged),
   );
   if (users.length < 2 || !readsDeclaredDatabase || !cases.every((testCase) => wasRejectedAs(testCase, 'unknown-token'))) return [];
   return [

@@ -19,11 +19,11 @@ function isDeclaredPrefixUnused(view: RunView): boolean {
  */
 const isProbed = (view: RunView, neighbour: string): boolean =>
   casesOfCheck(view, 'prefix-isolation').some(
-    (testCase) =>
-      testCase.test.part === neighbour &&
-      (isPassedCase(testCase) ||
-        failedWith(testCase, 'writes-into-ours') ||
-        ['nowhere', 'state-unmeasured'].includes(dataString(testCase, 'because') ?? '')),
+    (judged) =>
+      judged.test.part === neighbour &&
+      (isPassedCase(judged) ||
+        failedWith(judged, 'writes-into-ours') ||
+        ['nowhere', 'state-unmeasured'].includes(dataString(judged, 'because') ?? '')),
   );
 
 /** Warns if this cluster has the default response prefix, and another environment in the same Redis may have it too. */

@@ -27,7 +27,7 @@ export const disabledIgnored: Rule = {
     return disabledInMysql(view).flatMap((provider) => {
       const reported = failures.map((failure) => dataObject(failure, 'ignoredBy')[provider]).filter(isJsonList);
       // The check also makes sure that nobody enabled the provider during the run, so chats count only without it.
-      const wasChecked = view.cases.some((testCase) => testCase.test.part === 'disabled-providers' && isConclusive(testCase));
+      const wasChecked = view.cases.some((judged) => judged.test.part === 'disabled-providers' && isConclusive(judged));
       const ignoring = wasChecked ? reported.flat() : nodesThatCalled(view, provider);
       const nodes = probedNodesOf(view).filter((node) => ignoring.includes(node));
       const others = difference(probedNodesOf(view), nodes);

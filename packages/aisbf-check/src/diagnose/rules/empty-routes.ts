@@ -26,9 +26,9 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
     suspects: routes.map((route) => ({ factor: 'route', level: route })),
     facts: [`the ${itemName(item)} ${contents} on ${plural(listingsWhereEmpty.length, 'node')}, so it cannot serve a chat`],
     explains: view.cases.filter(
-      (testCase) =>
-        routes.includes(testCase.test.route ?? '') &&
-        (isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'))),
+      (judged) =>
+        routes.includes(judged.test.route ?? '') &&
+        (isBlockedByOtherFailure(judged) || (isFailedCase(judged) && !hasCode(judged, 'no-answer'))),
     ),
   });
   return [{ ...claim, standsAlone: true }];

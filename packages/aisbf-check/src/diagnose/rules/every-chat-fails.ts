@@ -105,7 +105,7 @@ function propose(view: RunView): readonly Claim[] {
       ...(wordingForDifferentErrors(view) ?? { finding: { id: 'every-chat-fails', variant }, facts: [] }),
       suspects: [wholeClusterSuspect],
       explains: [
-        ...view.cases.filter((testCase) => isFailure(testCase) && (testCase.test.route !== undefined || isSlowOrTimedOut(testCase))),
+        ...view.cases.filter((judged) => isFailure(judged) && (judged.test.route !== undefined || isSlowOrTimedOut(judged))),
         ...view.cases.filter(isBlockedByOtherFailure),
         ...balancerReadsExplainedBy(view, healthyNodes),
       ],

@@ -13,7 +13,7 @@ function realOwnerOf(view: RunView, claim: Claim, id: string, otherIds: readonly
   const ownerUsername = ownerOf(view, id);
   if (ownerUsername !== undefined) return otherIds.find((other) => identityOf(view, other)?.username === ownerUsername);
   const isGlobal = casesWithIds(view, claim.explains).some(
-    (testCase) => testCase.test.identity === id && wasRejectedAs(testCase, 'global-token-on-user-path'),
+    (judged) => judged.test.identity === id && wasRejectedAs(judged, 'global-token-on-user-path'),
   );
   const globals = otherIds.filter((other) => identityOf(view, other)?.kind === 'global');
   return isGlobal && globals.length === 1 ? globals[0] : undefined;

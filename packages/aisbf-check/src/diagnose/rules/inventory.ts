@@ -42,8 +42,8 @@ const differs = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs
 const isOnUserRoute = (testCase: JudgedCase): boolean => dataString(testCase, 'kind')?.startsWith('user-') === true;
 
 /** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
-const isUserOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean =>
-  isUser(view, testCase.test.identity) && nodesWithoutAuth(view).has(testCase.test.node ?? '');
+const isUserOnNodeWithoutAuth = (view: RunView, judged: JudgedCase): boolean =>
+  isUser(view, judged.test.identity) && nodesWithoutAuth(view).has(judged.test.node ?? '');
 
 /** Returns the chats that fail because this node lacks a global route, although another node serves that route. */
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
@@ -55,17 +55,17 @@ const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCas
       sameChatOnEachNode(view, testCase).some(isPassedCase),
   );
 
-const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.test.part ?? []));
+const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((judged) => judged.test.part ?? []));
 
-const isVersion = (testCase: JudgedCase): boolean => testCase.test.part === 'version';
+const isVersion = (judged: JudgedCase): boolean => judged.test.part === 'version';
 
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   const lacksRoutes = chatsOverMissingRoutes(view, node).length > 0;
-  const providersDiffer = differences.some((testCase) => testCase.test.part === 'providers');
+  const providersDiffer = differences.some((judged) => judged.test.part === 'providers');
   // The cache test chats over a provider, so it is affected if the providers differ.
   const cacheCases = providersDiffer
     ? casesOfCheck(view, 'shared-cache').filter(
-        (testCase) => (testCase.test.node === node && isFailedCase(testCase)) || dataString(testCase, 'because') === 'endpoint-differs',
+        (judged) => (judged.test.node === node && isFailedCase(judged)) || dataString(judged, 'because') === 'endpoint-differs',
       )
     : [];
   return [
@@ -138,7 +138,7 @@ function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly
 
 /** Without a majority, any of the nodes may be the wrong one. */
 function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim {
-  const nodes = probedNodesOf(view).filter((node) => failures.some((testCase) => testCase.test.node === node));
+  const nodes = probedNodesOf(view).filter((node) => failures.some((judged) => judged.test.node === node));
   const versionsDiffer = failures.some(isVersion);
   return makeClaim('inventory', {
     finding: { id: versionsDiffer ? 'node-other-version' : 'node-config-differs', variant: 'no-majority' },
@@ -169,9 +169,9 @@ function notAsDeclaredFinding(view: RunView, item: string, failures: readonly Ju
 /** Returns a claim for each item that is not as declared on several nodes, and is as declared on none. */
 function notAsDeclaredClaims(view: RunView): readonly Claim[] {
   const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
-  const checkAndItemKeys = unique(failures.map((testCase) => `${testCase.test.check} ${testCase.test.part}`));
+  const checkAndItemKeys = unique(failures.map((judged) => `${judged.test.check} ${judged.test.part}`));
   return checkAndItemKeys.flatMap((checkAndItemKey) => {
-    const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.test.check} ${testCase.test.part}` === checkAndItemKey;
+    const comparesSameItem = (judged: JudgedCase): boolean => `${judged.test.check} ${judged.test.part}` === checkAndItemKey;
     const failuresOfItem = failures.filter(comparesSameItem);
     const part = failuresOfItem[0]?.test.part ?? '';
     const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && isPassedCase(testCase));
@@ -202,11 +202,11 @@ export const inventory: Rule = {
     );
     const drifts = probedNodesOf(view).flatMap((node): readonly Drift[] => {
       const differencesOfNode = failures.filter(
-        (testCase) =>
-          testCase.test.node === node &&
-          !withoutMajority.includes(testCase) &&
-          !outvotedButDeclared.includes(testCase) &&
-          passesOnAnotherNode(view, testCase),
+        (judged) =>
+          judged.test.node === node &&
+          !withoutMajority.includes(judged) &&
+          !outvotedButDeclared.includes(judged) &&
+          passesOnAnotherNode(view, judged),
       );
       // A node is certainly wrong if it lacks routes that other nodes serve, even if it belongs to the majority.
       const isCertainlyWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < probedNodesOf(view).length;
@@ -240,13 +240,11 @@ function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]
   if (!failures.some(runsUndeclaredVersion)) return [];
   const nodesOnDeclaredRelease = casesOfCheck(view, 'same-version')
     .filter(isPassedCase)
-    .map((testCase) => testCase.test.node);
+    .map((judged) => judged.test.node);
   return failures.filter(
-    (testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && nodesOnDeclaredRelease.includes(testCase.test.node),
+    (judged) => isVersion(judged) && failedWith(judged, 'differs') && nodesOnDeclaredRelease.includes(judged.test.node),
   );
 }
 
-const passesOnAnotherNode = (view: RunView, testCase: JudgedCase): boolean =>
-  comparisons(view).some(
-    (other) => other.test.part === testCase.test.part && other.test.check === testCase.test.check && isPassedCase(other),
-  );
+const passesOnAnotherNode = (view: RunView, judged: JudgedCase): boolean =>
+  comparisons(view).some((other) => other.test.part === judged.test.part && other.test.check === judged.test.check && isPassedCase(other));

@@ -19,7 +19,7 @@ function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]
   const [firstModel = ''] = models;
   const username = identityOf(view, identity)?.username ?? identity;
   const skipped = view.cases.filter(
-    (testCase) => testCase.test.identity === identity && routes.includes(testCase.test.route ?? '') && isBlockedByOtherFailure(testCase),
+    (judged) => judged.test.identity === identity && routes.includes(judged.test.route ?? '') && isBlockedByOtherFailure(judged),
   );
   return makeClaim('missing-role', {
     finding: { id: 'route-needs-admin', values: { models: models.length === 1 ? firstModel : plural(models.length, 'route'), username } },
@@ -37,7 +37,7 @@ export const missingRole: Rule = {
   isExclusive: true,
   propose(view) {
     const denied = casesOfCheck(view, 'route-matrix').filter(
-      (testCase) => failedWith(testCase, 'role-missing') && !isAdminInMysql(view, testCase.test.identity),
+      (judged) => failedWith(judged, 'role-missing') && !isAdminInMysql(view, judged.test.identity),
     );
     return [...groupedBy(denied, ({ test }) => test.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
   },

@@ -30,7 +30,7 @@ const MAX_QUEUED_CALLS = 4;
 const GATEWAY_TIMEOUT = 504;
 
 /** These streams took no longer than their controls, which arrived gradually. */
-const isProvenBuffer = (testCase: JudgedCase): boolean => testsSpecStreams(testCase.test) || dataString(testCase, 'encoding') !== undefined;
+const isProvenBuffer = (judged: JudgedCase): boolean => testsSpecStreams(judged.test) || dataString(judged, 'encoding') !== undefined;
 
 /** Pauses were already compared with those of other nodes, and a provider would delay all nodes alike. */
 const wasDelayed = (testCase: JudgedCase): boolean =>

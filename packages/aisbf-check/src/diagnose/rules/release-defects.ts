@@ -74,10 +74,7 @@ function claimsForUserRoutes(view: RunView): readonly Claim[] {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
       suspects: routes.map((route) => ({ factor: 'route', level: route })),
       facts: [`responses: ${quoteResponses(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
-      explains: [
-        ...errors,
-        ...view.cases.filter((testCase) => routes.includes(testCase.test.route ?? '') && isBlockedByOtherFailure(testCase)),
-      ],
+      explains: [...errors, ...view.cases.filter((judged) => routes.includes(judged.test.route ?? '') && isBlockedByOtherFailure(judged))],
     }),
   ];
 }

@@ -47,7 +47,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   });
   const stoppedRoutes = unique([...cases, ...chatsInCooldown].flatMap(({ test }) => test.route ?? []));
   const skippedChats = casesOfCheck(view, 'route-matrix').filter(
-    (testCase) => stoppedRoutes.includes(testCase.test.route ?? '') && isBlockedByOtherFailure(testCase),
+    (judged) => stoppedRoutes.includes(judged.test.route ?? '') && isBlockedByOtherFailure(judged),
   );
   const evidence = {
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),

@@ -70,10 +70,10 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
   const emptyRotations = group.filter(({ isEmpty }) => isEmpty);
   const affectedRoutes = [...directRoutes, ...group.flatMap(({ routes }) => routes)];
   const deadRoutes = [...directRoutes, ...emptyRotations.flatMap(({ routes }) => routes)];
-  const explains = view.cases.filter((testCase) => {
-    const { route = '' } = testCase.test;
-    if (isBlockedByOtherFailure(testCase)) return affectedRoutes.includes(route);
-    return deadRoutes.includes(route) && isFailedCase(testCase) && !hasCode(testCase, 'no-answer');
+  const explains = view.cases.filter((judged) => {
+    const { route = '' } = judged.test;
+    if (isBlockedByOtherFailure(judged)) return affectedRoutes.includes(route);
+    return deadRoutes.includes(route) && isFailedCase(judged) && !hasCode(judged, 'no-answer');
   });
   const claim = makeClaim('unknown-members', {
     finding: {

@@ -38,11 +38,11 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
   const identities = unique(unmet.flatMap(({ test }) => test.identity ?? []));
   // The latency and cost checks of a route are skipped if its chat fails.
   const skippedLimits = view.cases.filter(
-    (testCase) =>
-      testCase.test.route === route &&
-      !isOfCheck(testCase, 'route-matrix') &&
-      identities.includes(testCase.test.identity ?? '') &&
-      isBlockedByOtherFailure(testCase),
+    (judged) =>
+      judged.test.route === route &&
+      !isOfCheck(judged, 'route-matrix') &&
+      identities.includes(judged.test.identity ?? '') &&
+      isBlockedByOtherFailure(judged),
   );
   const request = decisiveExchange(view, first)?.request;
   const key = unique(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ');

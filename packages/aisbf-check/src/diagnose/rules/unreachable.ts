@@ -39,7 +39,7 @@ const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testC
 /** A gateway error counts even if it names another node. */
 const balancerFailuresCausedBy = (view: RunView, node: string): readonly JudgedCase[] => [
   ...balancerChatsExplainedBy(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
-  ...view.cases.filter((testCase) => testCase.test.entry === 'balancer' && servingNodeOf(testCase) === node && isFailedCase(testCase)),
+  ...view.cases.filter((judged) => judged.test.entry === 'balancer' && servingNodeOf(judged) === node && isFailedCase(judged)),
 ];
 
 function isServedThroughBalancer(view: RunView, node: string): boolean {

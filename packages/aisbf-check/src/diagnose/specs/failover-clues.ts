@@ -65,8 +65,8 @@ export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
 }
 
 /** True if the spec has passed in this run, but never with a reply that names this provider. */
-function passesOnlyWithOtherProviders({ view, test }: FailedChat, provider: string): boolean {
-  const specName = test.test.part ?? '';
+function passesOnlyWithOtherProviders({ view, test: judged }: FailedChat, provider: string): boolean {
+  const specName = judged.test.part ?? '';
   const passes = attemptsOf(casesBySpec(view).get(specName) ?? []).filter(isPassedCase);
   return passes.length > 0 && passes.every((pass) => dataString(pass, 'servedProvider') !== provider);
 }

@@ -20,9 +20,9 @@ export function misspeltModelClue({ view, test }: FailedChat): Clue | undefined 
   return { variant: 'spelling', clearsProviders: true, facts: [`the logged request names the model ${spellings.sent}`], values: spellings };
 }
 
-export function unservedPathClue({ view, test, chat }: FailedChat): Clue | undefined {
+export function unservedPathClue({ view, test: judged, chat }: FailedChat): Clue | undefined {
   if (chat.request.chat?.isOtherInference || !isUnservedPath(chat)) return undefined;
-  const chatPath = view.ctx.contract.chatPath(identityOf(view, test.test.identity)?.username);
+  const chatPath = view.ctx.contract.chatPath(identityOf(view, judged.test.identity)?.username);
   return { variant: 'path', clearsProviders: true, facts: ['no supported release has the path of this chat'], values: { chatPath } };
 }
 

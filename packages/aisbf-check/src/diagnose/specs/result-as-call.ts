@@ -31,23 +31,23 @@ import type { SpecWithRoute } from './spec-route.js';
 export function resultAsCall(
   view: RunView,
   { spec, model }: SpecWithRoute,
-  test: JudgedCase,
+  judged: JudgedCase,
   completesSomewhere: boolean,
 ): TestResult | undefined {
-  const result = test.result;
-  const identity = identityOf(view, test.test.identity);
+  const result = judged.result;
+  const identity = identityOf(view, judged.test.identity);
   // A test that sends no token, or uses a dashboard login, is not how an application calls a route.
   if (identity === undefined) return undefined;
-  if (gotCompletion(view, test)) return { ...result, status: 'pass', code: 'ok' };
+  if (gotCompletion(view, judged)) return { ...result, status: 'pass', code: 'ok' };
   // A skipped or inconclusive test is just as skipped or inconclusive as a call.
-  if (!isFailedCase(test)) return result;
-  if (failedForReasonOfSpec(view, spec, test)) return undefined;
+  if (!isFailedCase(judged)) return result;
+  if (failedForReasonOfSpec(view, spec, judged)) return undefined;
 
   // A request that completes on another node is valid, so its failure here counts against the cluster.
   if (completesSomewhere) return result;
 
   // The chat completed nowhere, so the request itself may be at fault. Without a recorded chat nothing shows that, and the failure stays.
-  const chat = decisiveChat(view, test);
+  const chat = decisiveChat(view, judged);
   if (chat === undefined) return result;
   if (failsByItsContent(view, chat) || mayBeMiswritten(spec, chat)) return undefined;
   return mayLackRole({ identity, model }, result, chat.http) ? explainUnknownRoute(view, model, result) : result;

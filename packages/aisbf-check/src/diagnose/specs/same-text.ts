@@ -86,7 +86,7 @@ function sameTextIn(view: RunView, group: readonly WrongReply[]): SameText | und
   if (provider === undefined || !writers.every((providers) => providers.includes(provider))) return undefined;
   // Two specs may send one prompt, and one spec may fill a variable into its prompt.
   const prompts = unique(group.map(({ reply, test }) => (test === undefined ? ONE_WORD_PROMPT : reply.prompt)));
-  const promptCount = Math.min(prompts.length, unique(group.map(({ test }) => test?.test.part)).length);
+  const promptCount = Math.min(prompts.length, unique(group.map(({ test: judged }) => judged?.test.part)).length);
   const nodes = unique(replies.flatMap(({ chat, node }) => (chat.request.to.kind === 'node' ? (node ?? []) : []))).toSorted();
   if (promptCount < 2 || nodes.length < 2) return undefined;
   const mayBeChance = group.every(({ reply, test }) => test !== undefined && mayBeChoice(reply));

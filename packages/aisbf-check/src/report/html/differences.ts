@@ -16,12 +16,12 @@ function diffLine(line: string): Markup {
 `;
 }
 
-function rowOf(testCase: JudgedCase): Markup {
-  const item = dataString(testCase, 'item');
-  const majorityNodes = dataStrings(testCase, 'majorityNodes').join(', ');
+function rowOf(judged: JudgedCase): Markup {
+  const item = dataString(judged, 'item');
+  const majorityNodes = dataStrings(judged, 'majorityNodes').join(', ');
   const comparedWith = majorityNodes === '' ? 'the declared value' : majorityNodes;
-  const diff = dataStrings(testCase, 'diff').map(diffLine);
-  const { node } = testCase.test;
+  const diff = dataStrings(judged, 'diff').map(diffLine);
+  const { node } = judged.test;
   return html`<tr><th scope="row">${node}</th><td>${item}</td><td>${comparedWith}</td><td><pre>${diff}</pre></td></tr>`;
 }
 

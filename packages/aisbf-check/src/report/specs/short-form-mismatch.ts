@@ -31,10 +31,10 @@ function wrongResponse({ test, result }: JudgedCase, { responses, ctx }: RunView
 }
 
 /** Words a failed entry of `routes` as a spec would. Returns undefined if only the result's own reason can say it. */
-export function shortFormMismatch(testCase: JudgedCase, view: RunView): Mismatch | undefined {
-  const isShortForm = !hasSpecResult(testCase) && declaredSpecNameOf(view.ctx.cluster, testCase.test) !== undefined;
-  if (!isShortForm || testCase.result.status !== 'fail') return undefined;
-  return unmetExpectation(testCase) ?? wrongResponse(testCase, view);
+export function shortFormMismatch(judged: JudgedCase, view: RunView): Mismatch | undefined {
+  const isShortForm = !hasSpecResult(judged) && declaredSpecNameOf(view.ctx.cluster, judged.test) !== undefined;
+  if (!isShortForm || judged.result.status !== 'fail') return undefined;
+  return unmetExpectation(judged) ?? wrongResponse(judged, view);
 }
 
 /** Returns the sentence that reports show for a test that did not pass. */

@@ -13,8 +13,8 @@ import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 export const isSpecCase = ({ test }: JudgedCase): boolean => test.check === SPECS_CHECK;
 
 /** True for a spec, and for a `consistency` item, which runs as a spec and so has the same kind of result. */
-export const hasSpecResult = (testCase: JudgedCase): testCase is JudgedCase & { readonly result: TestResult<SpecKind> } =>
-  isSpecCase(testCase) || testCase.test.check === CONSISTENCY_CHECK;
+export const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly result: TestResult<SpecKind> } =>
+  isSpecCase(judged) || judged.test.check === CONSISTENCY_CHECK;
 
 /** A run that was merged from several machines (`vantages`) has a cluster for each machine, because their cluster files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
@@ -24,9 +24,9 @@ const specsByName = memoizePerObject((view: RunView): ReadonlyMap<string, Spec> 
   return new Map(specs.map((spec) => [spec.name, spec]));
 });
 
-export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
-  if (!isSpecCase(testCase)) return undefined;
-  return testCase.test.part === undefined ? undefined : specsByName(view).get(testCase.test.part);
+export function specOf(judged: JudgedCase, view: RunView): Spec | undefined {
+  if (!isSpecCase(judged)) return undefined;
+  return judged.test.part === undefined ? undefined : specsByName(view).get(judged.test.part);
 }
 
 const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, ShortForm> => {
@@ -34,11 +34,11 @@ const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, S
   return new Map(shortForms.map((form) => [form.name, form]));
 });
 
-export function specOrShortFormOf(testCase: JudgedCase, view: RunView): Spec | ShortForm | undefined {
-  if (isSpecCase(testCase)) return specOf(testCase, view);
+export function specOrShortFormOf(judged: JudgedCase, view: RunView): Spec | ShortForm | undefined {
+  if (isSpecCase(judged)) return specOf(judged, view);
   const shortForms = shortFormsByName(view);
   if (shortForms.size === 0) return undefined;
-  const name = declaredSpecNameOf(view.ctx.cluster, testCase.test);
+  const name = declaredSpecNameOf(view.ctx.cluster, judged.test);
   return name === undefined ? undefined : shortForms.get(name);
 }
 

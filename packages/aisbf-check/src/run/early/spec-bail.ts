@@ -27,17 +27,17 @@ const isWrongReply = (testCase: JudgedCase, { responses }: RunView): boolean =>
   observationsOf(testCase, responses).some(({ question }) => question.kind === 'http' && question.chat !== undefined);
 
 /** Whether the waived finding, which the run has not made yet, could turn out to be the cause of this failure. */
-function mayCover({ specs, culprits }: Waiver, testCase: JudgedCase, view: RunView): boolean {
+function mayCover({ specs, culprits }: Waiver, judged: JudgedCase, view: RunView): boolean {
   const { cluster } = view.ctx;
-  const { node, identity, route } = testCase.test;
-  const name = specNameOf(testCase.test) ?? '';
+  const { node, identity, route } = judged.test;
+  const name = specNameOf(judged.test) ?? '';
   const namesAny = (levels: readonly (string | undefined)[]): boolean =>
     culprits.some((written) => levels.some((level) => written === level || written.endsWith(`:${level}`)));
   const nodes = cluster.nodes.map(({ id }) => id);
-  if (specs !== undefined && testCase.test.check === SPECS_CHECK) return specs.includes(name);
-  if (namesAny([name, identity, route, ...providersOf(testCase), ...(node === undefined ? nodes : [node])])) return true;
+  if (specs !== undefined && judged.test.check === SPECS_CHECK) return specs.includes(name);
+  if (namesAny([name, identity, route, ...providersOf(judged), ...(node === undefined ? nodes : [node])])) return true;
   // A store or the whole cluster can be behind any error, but not behind the words of a model.
-  return !namesAny([...nodes, ...activeSpecNames(cluster)]) && !isWrongReply(testCase, view);
+  return !namesAny([...nodes, ...activeSpecNames(cluster)]) && !isWrongReply(judged, view);
 }
 
 /** Ends a run whose specs have failed for good: nothing that the rest of the run may find would tolerate them. */

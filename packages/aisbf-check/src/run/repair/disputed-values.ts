@@ -27,15 +27,15 @@ function digestOfValue({ test, result: { data } }: JudgedCase): string | undefin
 }
 
 /** In a tie, the nodes with the right value fail too. So a value counts as wrong only if the finding could tell whose it is. */
-function isOdd(testCase: JudgedCase, finding: Finding | undefined): boolean {
-  if (!failedWith(testCase, 'differs-no-majority')) return failedWith(testCase, 'differs');
-  return finding?.attribution === 'attributed' && finding.culprits.some(({ level }) => level === testCase.test.node);
+function isOdd(judged: JudgedCase, finding: Finding | undefined): boolean {
+  if (!failedWith(judged, 'differs-no-majority')) return failedWith(judged, 'differs');
+  return finding?.attribution === 'attributed' && finding.culprits.some(({ level }) => level === judged.test.node);
 }
 
 function valuesOf(view: RunView, testCases: readonly JudgedCase[]): readonly DisputedValue[] {
-  return testCases.flatMap((testCase) => {
-    const valueDigest = digestOfValue(testCase);
-    return valueDigest === undefined ? [] : { spec: testNameOf(view, testCase.test), node: testCase.test.node ?? '', digest: valueDigest };
+  return testCases.flatMap((judged) => {
+    const valueDigest = digestOfValue(judged);
+    return valueDigest === undefined ? [] : { spec: testNameOf(view, judged.test), node: judged.test.node ?? '', digest: valueDigest };
   });
 }
 

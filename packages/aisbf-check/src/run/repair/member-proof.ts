@@ -25,7 +25,7 @@ function distinct(members: readonly MemberInTest[]): readonly MemberInTest[] {
 }
 
 const membersIn = (view: RunView, tests: readonly JudgedCase[], namesIn: (test: JudgedCase) => readonly string[]) =>
-  distinct(tests.flatMap((test) => namesIn(test).map((member) => ({ test: testNameOf(view, test.test), member }))));
+  distinct(tests.flatMap((judged) => namesIn(judged).map((member) => ({ test: testNameOf(view, judged.test), member }))));
 
 function wrongMembersIn(test: JudgedCase): readonly string[] {
   const named = dataStrings(test, 'wrongMembers');
@@ -34,7 +34,10 @@ function wrongMembersIn(test: JudgedCase): readonly string[] {
 
 /** Returns the members whose chat gave a finding, with a wrong reply or an error. */
 export function failedMembersOf(finding: Finding, view: RunView, cases: readonly JudgedCase[]): readonly MemberInTest[] {
-  const errors = memberErrorsBehind(finding, view, cases).map(({ test, member }) => ({ test: testNameOf(view, test.test), member }));
+  const errors = memberErrorsBehind(finding, view, cases).map(({ test: judged, member }) => ({
+    test: testNameOf(view, judged.test),
+    member,
+  }));
   return distinct([...errors, ...membersIn(view, cases, wrongMembersIn)]);
 }
 

@@ -117,7 +117,7 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   const cases = [...view.cases.filter(({ result }) => result.status === 'fail'), ...recorded.findings.flatMap((one) => one.cases)];
   const failures = cases.flatMap((testCase) => specFailureOf(view, testCase) ?? []);
   const [dropped, failedSpecs] = partition(
-    allSpecs.filter(({ name }) => cases.some((testCase) => isSpecCase(testCase) && testCase.test.part === name)),
+    allSpecs.filter(({ name }) => cases.some((judged) => isSpecCase(judged) && judged.test.part === name)),
     ({ name }) => unrunnable.includes(name),
   );
   const controls = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? controlSpecs(view) : [];

@@ -35,15 +35,15 @@ export function retiredMembers(view: RunView): readonly RetiredMember[] {
 }
 
 /** True if a test failed on a node without a retired member, only because the run's chats to that member started a shared cooldown. */
-export function metOthersCooldown(view: RunView, retired: readonly RetiredMember[], testCase: JudgedCase): boolean {
-  const chat = retired.length > 0 && testCase.result.status === 'fail' ? decisiveObservation(view, testCase) : undefined;
+export function metOthersCooldown(view: RunView, retired: readonly RetiredMember[], judged: JudgedCase): boolean {
+  const chat = retired.length > 0 && judged.result.status === 'fail' ? decisiveObservation(view, judged) : undefined;
   const causes = chat === undefined ? [] : chatsBehindCooldown(view.record.observations, chat);
-  const ofOthers = retired.filter(({ nodes }) => !nodes.includes(testCase.test.node ?? ''));
+  const ofOthers = retired.filter(({ nodes }) => !nodes.includes(judged.test.node ?? ''));
   const isOfOthers = (cause: Observation): boolean =>
     ofOthers.some(({ name, nodes }) => name === modelOf(cause) || nodes.includes(cause.question.factors.node ?? ''));
   return causes.length > 0 && causes.every(isOfOthers);
 }
 
 /** True if the run held a spec back on a node that has a retired member. */
-export const isHeldBackByRetired = (retired: readonly RetiredMember[], testCase: JudgedCase): boolean =>
-  isUnsent(testCase) && retired.some(({ nodes }) => nodes.includes(testCase.test.node ?? ''));
+export const isHeldBackByRetired = (retired: readonly RetiredMember[], judged: JudgedCase): boolean =>
+  isUnsent(judged) && retired.some(({ nodes }) => nodes.includes(judged.test.node ?? ''));

@@ -18,14 +18,14 @@ export interface SpecFailure {
 
 export const isSpecCase = ({ test }: JudgedCase): boolean => test.check === SPECS_CHECK;
 
-export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailure | undefined {
-  const { status, data } = testCase.result;
-  if (status !== 'fail' || !isSpecCase(testCase)) return undefined;
-  const spec = ctx.cluster.specs?.find(({ name }) => name === testCase.test.part);
+export function specFailureOf({ ctx }: RunView, judged: JudgedCase): SpecFailure | undefined {
+  const { status, data } = judged.result;
+  if (status !== 'fail' || !isSpecCase(judged)) return undefined;
+  const spec = ctx.cluster.specs?.find(({ name }) => name === judged.test.part);
   if (spec === undefined) return undefined;
   const hasFailed = ({ at }: Assertion): boolean => at.line === data.line && at.column === data.column;
   const step = spec.steps.find(({ expect }) => expect.some(hasFailed));
-  return { testCase, spec, step, assertion: step?.expect.find(hasFailed) };
+  return { testCase: judged, spec, step, assertion: step?.expect.find(hasFailed) };
 }
 
 /** Returns the test, and each of its failed repeats as a test of its own. */
@@ -69,11 +69,11 @@ export function isFailedChat(observation: Observation): boolean {
 }
 
 /** Returns the response that alone decided a test case, if there is one. For an unsent spec, that is the chat that failed before it. */
-export function decisiveObservation({ record, responses }: RunView, testCase: JudgedCase): Observation | undefined {
-  const { evidence } = testCase.result;
-  if (!isUnsent(testCase)) return isSpecCase(testCase) || evidence.length === 1 ? responses.get(evidence[0] ?? '') : undefined;
+export function decisiveObservation({ record, responses }: RunView, judged: JudgedCase): Observation | undefined {
+  const { evidence } = judged.result;
+  if (!isUnsent(judged)) return isSpecCase(judged) || evidence.length === 1 ? responses.get(evidence[0] ?? '') : undefined;
   const failedChats = record.observations.filter(isFailedChat);
-  return failedChats.find(({ question }) => question.factors.node === testCase.test.node) ?? failedChats[0];
+  return failedChats.find(({ question }) => question.factors.node === judged.test.node) ?? failedChats[0];
 }
 
 /** Whether a spec failed because the node did not pass its tools on to the provider. */

@@ -9,9 +9,9 @@ import type { Outcome } from '../../../model/observation.js';
 import { revocation } from './check.js';
 
 const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
-const cellOf = (node: string): string => `${node}/-/-/-/-`;
-const N = cellOf('aisbf-3');
-const others = ['aisbf-1', 'aisbf-2'].map(cellOf);
+const caseOn = (node: string): string => `${node}/-/-/-/-`;
+const N = caseOn('aisbf-3');
+const others = ['aisbf-1', 'aisbf-2'].map(caseOn);
 
 const KNOWN = answered(403, { error: 'User tokens cannot access global endpoints.' });
 const isSeries: Where = ({ kind }) => kind === 'convergence';
@@ -32,7 +32,7 @@ goesRed(revocation, [
   {
     fault: 'a node caches tokens',
     record: 'node-keeps-tokens@aisbf-2',
-    test: cellOf('aisbf-2'),
+    test: caseOn('aisbf-2'),
     code: 'change-not-seen',
     data: {
       change: 'switched-off',
@@ -44,14 +44,14 @@ goesRed(revocation, [
         { change: 'deleted', shownMs: null },
       ],
     },
-    stillGreen: ['aisbf-1', 'aisbf-3'].map(cellOf),
+    stillGreen: ['aisbf-1', 'aisbf-3'].map(caseOn),
   },
   ...NODES.map((odd) => ({
     fault: 'a node still knows a disabled token',
-    test: cellOf(odd),
+    test: caseOn(odd),
     code: 'change-not-seen',
     data: { change: 'switched-off' },
-    stillGreen: NODES.filter((node) => node !== odd).map(cellOf),
+    stillGreen: NODES.filter((node) => node !== odd).map(caseOn),
     edits: missing(odd, 'switched-off', KNOWN),
   })),
   {
@@ -65,7 +65,7 @@ goesRed(revocation, [
   {
     fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
-    test: cellOf('aisbf-3'),
+    test: caseOn('aisbf-3'),
     code: 'change-not-seen',
     data: { change: 'added' },
     stillGreen: others,
@@ -73,7 +73,7 @@ goesRed(revocation, [
   {
     fault: 'authentication is off',
     record: 'node-auth-off@aisbf-3',
-    test: cellOf('aisbf-3'),
+    test: caseOn('aisbf-3'),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
@@ -82,10 +82,10 @@ goesRed(revocation, [
   {
     fault: 'a node is down',
     record: 'node-down@aisbf-2',
-    test: cellOf('aisbf-2'),
+    test: caseOn('aisbf-2'),
     code: 'no-answer',
     data: { class: 'refused' },
-    stillGreen: ['aisbf-1', 'aisbf-3'].map(cellOf),
+    stillGreen: ['aisbf-1', 'aisbf-3'].map(caseOn),
   },
   {
     fault: 'a node goes down during the test',
@@ -108,8 +108,8 @@ goesRed(revocation, [
     data: { status: 500 },
     edits: missing('aisbf-3', 'added', answered(500, 'Internal Server Error')),
   },
-  { fault: 'MySQL down', record: 'mysql-down', test: cellOf('aisbf-3'), status: 'unknown', code: 'store-unreachable' },
-  { fault: 'MySQL rejects writes', record: 'mysql-read-only', test: cellOf('aisbf-3'), status: 'unknown', code: 'query-failed' },
+  { fault: 'MySQL down', record: 'mysql-down', test: caseOn('aisbf-3'), status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL rejects writes', record: 'mysql-read-only', test: caseOn('aisbf-3'), status: 'unknown', code: 'query-failed' },
   { fault: 'mutates is not allowed', test: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 

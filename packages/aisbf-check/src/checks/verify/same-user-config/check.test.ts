@@ -9,31 +9,31 @@ import { healthyWithout } from '../../../../testing/stored/undeclared.js';
 import { sameUserConfig } from './check.js';
 
 const checks = [sameUserConfig];
-const cell = (node: string, listing: string): string => `${node}/probe/-/-/${listing}`;
+const caseOn = (node: string, listing: string): string => `${node}/probe/-/-/${listing}`;
 const listing = (node: string, name: string): Where => http({ node, path: `/api/u/probe/${name}` });
 const lacksProvider = (node: string): Edit => instead(listing(node, 'providers'), answered(200, { providers: {} }));
 
 goesRed(sameUserConfig, [
   {
     fault: 'a provider was saved after the node cached the configuration',
-    test: cell('aisbf-2', 'providers'),
+    test: caseOn('aisbf-2', 'providers'),
     code: 'not-as-declared',
     data: { diff: ['- "probe-home"'] },
-    stillGreen: [cell('aisbf-1', 'providers'), cell('aisbf-2', 'rotations'), cell('aisbf-2', 'models')],
+    stillGreen: [caseOn('aisbf-1', 'providers'), caseOn('aisbf-2', 'rotations'), caseOn('aisbf-2', 'models')],
     edits: [lacksProvider('aisbf-2')],
   },
   {
     fault: 'a rotation was deleted after the node cached the configuration',
-    test: cell('aisbf-2', 'models'),
+    test: caseOn('aisbf-2', 'models'),
     code: 'differs',
-    stillGreen: [cell('aisbf-1', 'models')],
+    stillGreen: [caseOn('aisbf-1', 'models')],
     edits: [
       instead(listing('aisbf-2', 'models'), answered(200, { object: 'list', data: [{ id: 'rotation/gone', source: 'user_config' }] })),
     ],
   },
   {
     fault: 'all nodes agree but differ from the database',
-    test: cell('aisbf-1', 'autoselects'),
+    test: caseOn('aisbf-1', 'autoselects'),
     code: 'not-as-declared',
     edits: [instead(http({ path: '/api/u/probe/autoselects' }), answered(200, { autoselects: { old: { name: 'old' } } }))],
   },
@@ -46,13 +46,13 @@ goesRed(sameUserConfig, [
   },
   {
     fault: 'a web page instead of JSON',
-    test: cell('aisbf-3', 'rotations'),
+    test: caseOn('aisbf-3', 'rotations'),
     code: 'garbage',
     edits: [instead(listing('aisbf-3', 'rotations'), answered(200, '<html>'))],
   },
   {
     fault: 'MySQL unreachable from here',
-    test: cell('aisbf-1', 'providers'),
+    test: caseOn('aisbf-1', 'providers'),
     status: 'unknown',
     code: 'store-unreachable',
     edits: [instead(sql(), unanswered('store-refused'))],
@@ -61,8 +61,8 @@ goesRed(sameUserConfig, [
 
 test('compares the nodes with each other if no MySQL is declared', () => {
   const { results } = rerun({ record: healthyWithout('mysql'), checks, edits: [lacksProvider('aisbf-3')] });
-  expect(results.get(`same-user-config/${cell('aisbf-3', 'providers')}`)).toMatchObject({ status: 'fail', code: 'differs' });
-  expect(results.get(`same-user-config/${cell('aisbf-1', 'providers')}`)).toMatchObject({ status: 'pass' });
+  expect(results.get(`same-user-config/${caseOn('aisbf-3', 'providers')}`)).toMatchObject({ status: 'fail', code: 'differs' });
+  expect(results.get(`same-user-config/${caseOn('aisbf-1', 'providers')}`)).toMatchObject({ status: 'pass' });
 });
 
 test('reads only the listings of the dedicated test user', () => {

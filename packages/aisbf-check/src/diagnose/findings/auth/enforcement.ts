@@ -14,8 +14,8 @@ const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
     test.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with an invalid token',
   );
 
-const acceptsCallerWithoutValidToken = (testCase: JudgedCase, view: RunView): boolean =>
-  failedWith(testCase, 'let-in') && testCase.test.identity === undefined && isOnNodeWithoutAuth(view, testCase);
+const acceptsCallerWithoutValidToken = (judged: JudgedCase, view: RunView): boolean =>
+  failedWith(judged, 'let-in') && judged.test.identity === undefined && isOnNodeWithoutAuth(view, judged);
 
 const authenticationOff: Explanation = {
   explains(match) {

@@ -12,7 +12,7 @@ const lacksMajority = (view: RunView): boolean =>
 
 /** True if the failing node was tested with its own session. The result field `anchors` lists the nodes whose sessions it was sent. */
 const wasLoggedInOn = ({ failures }: Match): boolean =>
-  failures.some((testCase) => dataStrings(testCase, 'anchors').includes(testCase.test.node ?? ''));
+  failures.some((judged) => dataStrings(judged, 'anchors').includes(judged.test.node ?? ''));
 
 export const nodeOwnSessionSecret = {
   id: 'node-own-session-secret',

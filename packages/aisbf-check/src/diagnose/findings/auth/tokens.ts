@@ -237,7 +237,7 @@ export const wrongRoutePrefix = {
           const identities = match.failures.map(({ test }) => test.identity);
           return [
             ...match.cases.filter(
-              (testCase) => isTakenForGlobal(testCase) || (identities.includes(testCase.test.identity) && failedWith(testCase, 'let-in')),
+              (judged) => isTakenForGlobal(judged) || (identities.includes(judged.test.identity) && failedWith(judged, 'let-in')),
             ),
             ...blockedCases(match),
             ...affectedBalancerChats(match, isTakenForGlobal),

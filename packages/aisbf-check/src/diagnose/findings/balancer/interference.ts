@@ -139,8 +139,8 @@ export const balancerRepeatsChats = {
     codes: ['executed-twice'],
     facts: ({ failures }) =>
       failures.map(
-        (testCase) =>
-          factIfDefined`${testCase.test.route} as ${testCase.test.identity}: ${usageRowCounts(testCase)} usage rows per chat through the balancer, ${joinDistinct(testCase, 'rowsDirect')} directly; the chat took ${joinDistinct(testCase, 'ms')} ms`,
+        (judged) =>
+          factIfDefined`${judged.test.route} as ${judged.test.identity}: ${usageRowCounts(judged)} usage rows per chat through the balancer, ${joinDistinct(judged, 'rowsDirect')} directly; the chat took ${joinDistinct(judged, 'ms')} ms`,
       ),
   },
 } as const satisfies FindingDefinition;

@@ -21,7 +21,7 @@ export const prefixSharedWithEnvironment = {
     codes: ['writes-into-ours'],
     explains: ({ view, cases }) => [...cases.filter(failsWith('prefixes-overlap')), ...view.cases.filter(failsWith('outdated-answer'))],
     facts({ failures }) {
-      const environment = joinDistinct(failures, (testCase) => dataString(testCase, 'environment') ?? testCase.test.part);
+      const environment = joinDistinct(failures, (judged) => dataString(judged, 'environment') ?? judged.test.part);
       return [
         factIfDefined`an entry written through ${environment} appeared under ${joinDistinct(failures, 'prefix')}, which is our prefix`,
       ];
@@ -146,8 +146,8 @@ export const tenantsShareResponses = {
     where: ({ test }) => test.part === 'tenants',
     facts: ({ failures }) =>
       failures.map(
-        (testCase) =>
-          factIfDefined`${dataString(testCase, 'username')} has a ${dataString(testCase, 'kind')} ${dataString(testCase, 'id')}, and got the response to another user's chat on route ${testCase.test.route}`,
+        (judged) =>
+          factIfDefined`${dataString(judged, 'username')} has a ${dataString(judged, 'kind')} ${dataString(judged, 'id')}, and got the response to another user's chat on route ${judged.test.route}`,
       ),
   },
   values: { users: listFromFailures('username') },

@@ -25,7 +25,7 @@ const RESPONSE_PREFIX_CHECK =
 const responsePrefixSuspect = settingSuspect('response_cache.redis_key_prefix');
 
 const someNodeWritesCorrectly = (view: RunView): boolean =>
-  casesOfCheck(view, 'shared-cache').some((testCase) => testCase.test.part === 'write' && isPassedCase(testCase));
+  casesOfCheck(view, 'shared-cache').some((judged) => judged.test.part === 'write' && isPassedCase(judged));
 
 const missedReads = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isCacheRead).filter(isFailedOrBlocked);
 
@@ -40,7 +40,7 @@ function foundSamePrefix(writeCase: JudgedCase, strayKeysCase: JudgedCase): bool
 
 /** A node that writes under another prefix also causes undeclared keys in Redis, and cache misses. */
 function effectsOfOtherPrefix(match: Match): readonly JudgedCase[] {
-  const strayKeyCases = match.view.cases.filter((testCase) => testCase.test.part === 'strays');
+  const strayKeyCases = match.view.cases.filter((judged) => judged.test.part === 'strays');
   const causedByWrites = strayKeyCases.filter((strayKeysCase) =>
     match.failures.some((writeCase) => foundSamePrefix(writeCase, strayKeysCase)),
   );

@@ -32,8 +32,8 @@ import type { FindingDefinition, Match, PossibleCause, Wording } from '../defini
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';
 
-const mishandlesMadeUpToken = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'unexpected-status') && testCase.test.part?.startsWith('wrong-token') === true;
+const mishandlesMadeUpToken = (judged: JudgedCase): boolean =>
+  failedWith(judged, 'unexpected-status') && judged.test.part?.startsWith('wrong-token') === true;
 
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
@@ -57,10 +57,10 @@ const serverSaid =
     failures.some((testCase) => storeErrorMatches(testCase, pattern));
 
 /** True for a server error in a test case with a user's token or without an identity. A node looks up even a made-up token in MySQL. */
-const isFailedTokenLookUp = (testCase: JudgedCase, view: RunView): boolean =>
-  isServerError(testCase) && (isUserCase(view, testCase) || testCase.test.identity === undefined);
+const isFailedTokenLookUp = (judged: JudgedCase, view: RunView): boolean =>
+  isServerError(judged) && (isUserCase(view, judged) || judged.test.identity === undefined);
 
-const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'identities') && testCase.test.part === 'wrong-token';
+const isMadeUpTokenProbe = (judged: JudgedCase): boolean => isOfCheck(judged, 'identities') && judged.test.part === 'wrong-token';
 
 /** True if the node was sent both user tokens and made-up tokens, and served none of these requests. */
 const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>

@@ -68,15 +68,15 @@ const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
 const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((testCase) => casesIfAllUsersUnknown(view).has(testCase));
 
 /** A token that was created in a dashboard with another database is unknown to every node. */
-function isEffectOfOtherDashboard(view: RunView, testCase: JudgedCase): boolean {
+function isEffectOfOtherDashboard(view: RunView, judged: JudgedCase): boolean {
   const isUnknownEverywhere = (identity: string | undefined): boolean => {
     const probes = tokenAcceptanceCases(view).filter(({ test }) => test.identity === identity);
     return probes.length > 0 && probes.every((probe) => isUserTokenUnknown(view, probe));
   };
-  const { identity, check, entry } = testCase.test;
+  const { identity, check, entry } = judged.test;
   if (check === 'dashboard-session') return entry === 'balancer';
   if (identity !== undefined) return isUnknownEverywhere(identity);
-  return dataString(testCase, 'chat') === 'refused' || (isBlockedByOtherFailure(testCase) && check === 'shared-cache');
+  return dataString(judged, 'chat') === 'refused' || (isBlockedByOtherFailure(judged) && check === 'shared-cache');
 }
 
 export const nodeOnAnotherDatabase = {
@@ -140,7 +140,7 @@ export const noNodeUsesTheDatabase = {
     facts: (match) => [
       ...missingRowFacts(match),
       factIf(
-        match.view.cases.some((testCase) => testCase.test.part === 'schema' && isFailedCase(testCase)),
+        match.view.cases.some((judged) => judged.test.part === 'schema' && isFailedCase(judged)),
         'tables that a node creates at startup are missing from the declared database',
       ),
     ],

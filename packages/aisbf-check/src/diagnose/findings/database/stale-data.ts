@@ -12,17 +12,17 @@ import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 const isAboutRevokedToken = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'revocation') && dataFieldIs(testCase, 'change', 'switched-off', 'deleted');
 
-function lateChangeFact(testCase: JudgedCase, changedItem: 'token' | 'rotation'): string | undefined {
-  const seconds = highestInSeconds(testCase, 'withinMs');
-  const change = dataString(testCase, 'change')?.replaceAll('-', ' ');
-  return factIfDefined`${testCase.test.node} did not show within ${seconds} s that a ${changedItem} was ${change}`;
+function lateChangeFact(judged: JudgedCase, changedItem: 'token' | 'rotation'): string | undefined {
+  const seconds = highestInSeconds(judged, 'withinMs');
+  const change = dataString(judged, 'change')?.replaceAll('-', ' ');
+  return factIfDefined`${judged.test.node} did not show within ${seconds} s that a ${changedItem} was ${change}`;
 }
 
 /** True if a node reported a change as made, but the change did not reach the database. */
 const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
 
-const unstoredChangeFact = (testCase: JudgedCase): string | undefined =>
-  factIfDefined`${testCase.test.node} reported a rotation as ${dataString(testCase, 'change')}, but the declared database does not show it`;
+const unstoredChangeFact = (judged: JudgedCase): string | undefined =>
+  factIfDefined`${judged.test.node} reported a rotation as ${dataString(judged, 'change')}, but the declared database does not show it`;
 
 function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
   const [tokenFailures, rotationFailures] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));

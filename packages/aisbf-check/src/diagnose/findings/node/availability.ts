@@ -137,11 +137,11 @@ export const nodeComesAndGoes = {
     when: ({ view }) => !isCommonOutage(view),
     explains: effectsOfOutages,
     facts: ({ failures }) =>
-      failures.map((testCase) => {
-        const lostRequests = joinDistinct(testCase, 'lost');
-        const allRequests = joinDistinct(testCase, 'of');
-        const periods = highestWithUnit(testCase, 'outages', 'period');
-        return factIfDefined`${lostRequests} of ${allRequests} requests to ${testCase.test.node} got no connection, in ${periods}`;
+      failures.map((judged) => {
+        const lostRequests = joinDistinct(judged, 'lost');
+        const allRequests = joinDistinct(judged, 'of');
+        const periods = highestWithUnit(judged, 'outages', 'period');
+        return factIfDefined`${lostRequests} of ${allRequests} requests to ${judged.test.node} got no connection, in ${periods}`;
       }),
     next: ({ view, nodes: [node = ''] }) => nodeLoopCommand(view, node),
     comparedWith: 'same-checks',

@@ -24,11 +24,11 @@ function describeSkew(testCase: JudgedCase): string {
 }
 
 const skewFacts = ({ failures }: Match) =>
-  failures.map((testCase) => {
+  failures.map((judged) => {
     // The clock belongs to a node or to a store. For a store, `part` is `mysql` or `redis`.
-    const { node, part } = testCase.test;
-    const referenceClocks = joinDistinct(testCase, 'against');
-    return factIfDefined`according to the time it reports, ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
+    const { node, part } = judged.test;
+    const referenceClocks = joinDistinct(judged, 'against');
+    return factIfDefined`according to the time it reports, ${node ?? part} is ${describeSkew(judged)} ${referenceClocks}`;
   });
 
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
@@ -46,7 +46,7 @@ function unprobedNeighboursFact({ view }: Match): string | undefined {
 /** True if the node got a token in a request that was sent without one. AISBF has different errors for a missing and an unknown token. */
 const getsTokenFromProxy = ({ view, cases }: Match): boolean =>
   cases
-    .filter((testCase) => isOfCheck(testCase, 'identities') && testCase.test.part === 'no-token')
+    .filter((judged) => isOfCheck(judged, 'identities') && judged.test.part === 'no-token')
     .some((testCase) => hasRefusal(testCase, 'unknown-token') && passesOnSomeNode(view, testCase));
 
 export const nodeConfigDiffers = {

@@ -26,12 +26,12 @@ import { areAllAmongFailures } from '../match-queries.js';
 import { suggestHealthRequest } from '../next-commands.js';
 
 /** True for the main test case of the health check. The additional test cases of that check have a name in `part`. */
-const isHealthProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'node-health') && testCase.test.part === undefined;
+const isHealthProbe = (judged: JudgedCase): boolean => isOfCheck(judged, 'node-health') && judged.test.part === undefined;
 
 /** True if a gateway (a proxy in front of the node) made the response, while the node itself responds to other requests. */
-function isProxyError(view: RunView, testCase: JudgedCase): boolean {
-  if (!areMadeByGateway([testCase])) return false;
-  const exchanges = exchangesWith(view, testCase.test.node ?? '');
+function isProxyError(view: RunView, judged: JudgedCase): boolean {
+  if (!areMadeByGateway([judged])) return false;
+  const exchanges = exchangesWith(view, judged.test.node ?? '');
   return exchanges.some(({ reading }) => !reading.isFromGateway);
 }
 
@@ -108,7 +108,7 @@ export const nodeCompletionsFail = {
   firstCheck: 'Read the log of {suspect} for one failed chat: the same routes and providers work on other nodes.',
   detect: {
     component: 'node',
-    where: (testCase, view) => isFailedCase(testCase) && isChat(testCase) && failsEveryChat(view, testCase.test.node),
+    where: (judged, view) => isFailedCase(judged) && isChat(judged) && failsEveryChat(view, judged.test.node),
     explains: effectsOfFailingChats,
     facts: noFacts,
   },
@@ -116,7 +116,7 @@ export const nodeCompletionsFail = {
     'by-controls': {
       detect: {
         component: 'node',
-        where: (testCase, view) => isChat(testCase) && nodesFailingEveryChat(view).has(testCase.test.node ?? ''),
+        where: (judged, view) => isChat(judged) && nodesFailingEveryChat(view).has(judged.test.node ?? ''),
         when: ({ failures }) => !failures.some(isFailedCase),
         explains: effectsOfFailingChats,
         facts: ({ nodes: [node] }) => [`to avoid a cooldown, the declared chats were not sent to ${node}`],
@@ -184,11 +184,11 @@ export const nodeMisdeliversResponses = {
     // Such a node may also store a wrong response in the shared cache, or return a wrong response from the cache.
     explains: (match) => [...affectedCacheReads(match), ...match.cases.filter(isCacheRead).filter(isFailedCase)],
     facts: ({ view, failures }) => [
-      ...failures.map((testCase) => {
-        const recipient = dataString(testCase, 'identity');
-        const rightfulRecipient = dataString(testCase, 'whose');
-        const otherTarget = dataString(testCase, 'asked');
-        return factIfDefined`a request from ${recipient} to ${testCase.test.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
+      ...failures.map((judged) => {
+        const recipient = dataString(judged, 'identity');
+        const rightfulRecipient = dataString(judged, 'whose');
+        const otherTarget = dataString(judged, 'asked');
+        return factIfDefined`a request from ${recipient} to ${judged.test.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
       }),
       factIfDefined`load: ${joinDistinct(failures, 'answers')} chats on a node, up to ${view.ctx.cluster.limits.perNode} at once`,
     ],

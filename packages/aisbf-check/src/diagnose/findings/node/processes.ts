@@ -36,10 +36,10 @@ const differsInErrors = (testCase: JudgedCase): boolean => dataFieldIs(testCase,
 const TIME_AND_LOAD_PATTERNS: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
 
 /** True if the errors depend on the time, the load or a store, and so not on which worker takes the request. */
-function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
-  if (TIME_AND_LOAD_PATTERNS.includes(nodePatternOf(view, testCase))) return true;
+function hasOtherCause(view: RunView, judged: JudgedCase): boolean {
+  if (TIME_AND_LOAD_PATTERNS.includes(nodePatternOf(view, judged))) return true;
   const failureOrigins = failureOriginsIn(requestSeriesOfRun(view));
-  return failureOrigins.some(({ site: [from, to] }) => from.id === testCase.test.node && to?.kind === 'store');
+  return failureOrigins.some(({ site: [from, to] }) => from.id === judged.test.node && to?.kind === 'store');
 }
 
 const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
@@ -253,9 +253,7 @@ export const nodesAreOneProcess = {
     // There are 2 side effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
     explains: ({ view, nodes }) => [
       ...view.cases.filter((testCase) => dataFieldIs(testCase, 'because', 'one-process')),
-      ...balancerReachCases(view).filter(
-        (testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.test.node ?? ''),
-      ),
+      ...balancerReachCases(view).filter((judged) => failedWith(judged, 'node-not-reached') && nodes.includes(judged.test.node ?? '')),
     ],
     facts: ({ failures }) => [
       isUnproven(failures)

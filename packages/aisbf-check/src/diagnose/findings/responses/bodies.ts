@@ -243,11 +243,11 @@ export const nodeLongResponsesStall = {
       ...effectsOfLostRequests(match),
     ],
     facts: ({ failures }) =>
-      failures.map((testCase) => {
-        const lostResponses = highestWithUnit(testCase, 'lost', 'response');
-        const stalledBytes = joinDistinct(testCase, 'stalledBytes');
-        const arrivedBytes = joinDistinct(testCase, 'arrivedBytes');
-        return factIfDefined`${lostResponses} from ${testCase.test.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
+      failures.map((judged) => {
+        const lostResponses = highestWithUnit(judged, 'lost', 'response');
+        const stalledBytes = joinDistinct(judged, 'stalledBytes');
+        const arrivedBytes = joinDistinct(judged, 'arrivedBytes');
+        return factIfDefined`${lostResponses} from ${judged.test.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
       }),
     next: ({ view, nodes: [node = ''] }) => longResponseCommand(view, node),
     comparedWith: 'same-checks',

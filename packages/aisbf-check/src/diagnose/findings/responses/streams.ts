@@ -33,7 +33,7 @@ function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
 function describeCompleteStream({ view, failures }: Match): readonly string[] {
   const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(isPassedCase) ?? []);
   const descriptions = passingCases.map(
-    (testCase) => factIfDefined`${testCase.test.node} sent a complete stream of ${joinDistinct(testCase, 'pieces')} chunks`,
+    (judged) => factIfDefined`${judged.test.node} sent a complete stream of ${joinDistinct(judged, 'pieces')} chunks`,
   );
   return firstDistinctLines(1, descriptions);
 }
@@ -119,8 +119,8 @@ export const nodeBuffersStreams = {
       firstDistinctLines(
         MAX_NODE_EXAMPLES,
         failures.map(
-          (testCase) =>
-            factIfDefined`on ${testCase.test.node}, ${describeBufferedStream(testCase)}; on other nodes, it was spread over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+          (judged) =>
+            factIfDefined`on ${judged.test.node}, ${describeBufferedStream(judged)}; on other nodes, it was spread over ${joinDistinct(judged, 'elsewhereMs')} ms`,
         ),
       ),
     next: suggestResendingChat,
@@ -181,7 +181,7 @@ export const nodeCutsStreams = {
     facts: (match) => [
       ...firstDistinctLines(
         MAX_NODE_EXAMPLES,
-        match.failures.map((testCase) => `on ${testCase.test.node}, ${describeTruncatedStream(match.view, testCase)}`),
+        match.failures.map((judged) => `on ${judged.test.node}, ${describeTruncatedStream(match.view, judged)}`),
       ),
       ...describeCompleteStream(match),
     ],

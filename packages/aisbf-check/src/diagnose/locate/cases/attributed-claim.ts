@@ -84,7 +84,7 @@ function storeCorrelationFinding(view: RunView, { level }: Suspect, { rivals }: 
   return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
-const failedChecksOf = ({ cases }: Attribution): readonly string[] => unique(cases.map((testCase) => testCase.test.check));
+const failedChecksOf = ({ cases }: Attribution): readonly string[] => unique(cases.map((judged) => judged.test.check));
 
 const MAX_CHECKS_IN_TITLE = 3;
 

@@ -54,13 +54,13 @@ function involvedLevels(
 }
 
 /** If several components of one kind are possible, each gets an equal share. */
-function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly LevelExposure<ComparedFactor>[] {
+function exposuresOf(judged: JudgedCase, node: string | undefined, paths: Paths): readonly LevelExposure<ComparedFactor>[] {
   const levels = countedFactors.flatMap((factor) => {
-    const factorLevels = involvedLevels(testCase, factor, node, paths);
+    const factorLevels = involvedLevels(judged, factor, node, paths);
     return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
   });
-  const { check, part = '' } = testCase.test;
-  const { byCheck, byToken } = paths.storesOf(testCase);
+  const { check, part = '' } = judged.test;
+  const { byCheck, byToken } = paths.storesOf(judged);
   return [
     ...levels,
     ...unique([...byCheck, ...byToken]).map((level) => ({ factor: 'store' as const, level })),

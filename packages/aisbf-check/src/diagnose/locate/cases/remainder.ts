@@ -26,7 +26,7 @@ export function unexplainedCasesOf(view: RunView, explained: ReadonlySet<CaseId>
     isRelabelledSpecCase(testCase) || itemFailuresWithoutControl(view).has(testCase.id);
   const unexplained = view.cases.filter((testCase) => !explained.has(testCase.id) && !isLeftToSpec(testCase));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ test }) => test.check));
-  return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.test.check));
+  return unexplained.filter((judged) => isInformativeCase(judged) && failingChecks.has(judged.test.check));
 }
 
 /** True if an attribution is worth reporting although its test cases are only inconclusive. */
@@ -56,11 +56,11 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   // A node that waits for MySQL while it looks up a token also blocks requests that do not need MySQL.
   const failsToLookUp = (node = ''): boolean => errors.some((error) => isTokenProbe(error) && error.test.node === node);
-  const waiting = cases.filter((testCase) => timedOut(testCase) && failsToLookUp(testCase.test.node));
+  const waiting = cases.filter((judged) => timedOut(judged) && failsToLookUp(judged.test.node));
   const callers = unique([...errors.flatMap(({ test }) => test.identity ?? []), ...waiting.map(({ test }) => test.identity)]);
   // Some nodes may fail only because their link to MySQL is broken. A node that serves a user has looked up the token, so its link works.
   const servesSomeUser = (node: string): boolean =>
-    directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.test.identity));
+    directCasesOn(view, node).some((judged) => isPassedCase(judged) && isUser(view, judged.test.identity));
   const isDatabaseAtFault = nodes.length === probedNodesOf(view).length || nodes.every(servesSomeUser);
   if (callers.length < 2 || !isDatabaseAtFault) return [];
   return [

@@ -141,23 +141,23 @@ function chatThroughRoute({ record }: RunView, spec: Spec, { test }: JudgedCase)
 
 function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], usesCache: boolean): ApplicationRequest | undefined {
   const observationOf = ({ result }: JudgedCase) => view.responses.get(result.evidence[0] ?? '');
-  const test = tests.find(hasFailed) ?? tests.find((one) => wasWithheld(one) && observationOf(one) !== undefined);
-  if (test === undefined) return undefined;
+  const judged = tests.find(hasFailed) ?? tests.find((one) => wasWithheld(one) && observationOf(one) !== undefined);
+  if (judged === undefined) return undefined;
   // The runner tries several names for a model, so a withheld request may not be the one that nodes accept.
-  const passed = tests.find(({ test: testCase, result }) => result.status === 'pass' && testCase.identity === test.test.identity);
+  const passed = tests.find(({ test: testCase, result }) => result.status === 'pass' && testCase.identity === judged.test.identity);
   // The evidence of a test that passed begins with its first step.
-  const isFirstStep = observationOf(test)?.question.step?.isFollowUp !== true;
-  const observation = observationOf(hasFailed(test) || !isFirstStep ? test : (passed ?? test));
+  const isFirstStep = observationOf(judged)?.question.step?.isFollowUp !== true;
+  const observation = observationOf(hasFailed(judged) || !isFirstStep ? judged : (passed ?? judged));
   const decisive = observation?.question;
   // Only a spec of one step goes directly to members.
   const mayBeDirect = spec.steps.length === 1 && decisive?.kind === 'http' && decisive.testsMember;
-  const recorded = mayBeDirect ? chatThroughRoute(view, spec, test) : decisive;
+  const recorded = mayBeDirect ? chatThroughRoute(view, spec, judged) : decisive;
   const failed = tests.flatMap((one) => specFailureOf(view, one)?.assertion ?? []);
   // A dashboard's session needs a login first.
   if (observation === undefined || recorded?.kind !== 'http' || recorded.jar !== undefined) return undefined;
   // The path is appended to the lab's address, and with another first character it could name another host.
   if (!recorded.path.startsWith('/')) return undefined;
-  const written = lastStepOf(spec, test, recorded);
+  const written = lastStepOf(spec, judged, recorded);
   if (written === undefined || !standsAlone(spec, written)) return undefined;
   const { step, sent } = withLabReplies(view, spec, written, recorded);
   const missed = step.expect.filter(({ at }) => failed.some((assertion) => isEqual(assertion.at, at)));
@@ -173,7 +173,7 @@ function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], uses
     expected: { chat: chatKindOf(sent), expect: expectationsOf(view, spec, step, missed) },
     timeoutMs: step.timeoutMs ?? Math.max(MIN_TIMEOUT_MS, response ? Math.round(2 * observation.durationMs) : 0),
     chatsPerRound: Math.max(1, ...tests.filter(failsSometimes).map(({ attempts }) => attempts?.of ?? 1)),
-    recordedStatus: hasFailed(test) ? response?.status : undefined,
+    recordedStatus: hasFailed(judged) ? response?.status : undefined,
   };
 }
 

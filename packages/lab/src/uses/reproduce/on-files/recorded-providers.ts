@@ -118,7 +118,7 @@ export function recordedProviders(
     const isOfMember = ({ evidence }: JudgedCase['result']): boolean =>
       evidence.flatMap(chatOf).some((chat) => isEqual(servingMember(chat), member));
     return view.cases
-      .filter((test) => test.test.part === spec && test.test.node !== undefined && failsSometimes(test))
+      .filter((judged) => judged.test.part === spec && judged.test.node !== undefined && failsSometimes(judged))
       .some(({ result, repeats = [] }) => [result, ...repeats].every(isOfMember));
   }
   const replies = failed

@@ -51,10 +51,10 @@ const variesInRecord = ({ cases }: RunView, { test }: JudgedCase): boolean =>
   );
 
 export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: ReproductionPlan): RecordedResults {
-  const isRun = (testCase: JudgedCase): boolean =>
-    isSpecCase(testCase) &&
-    (testCase.result.status === 'fail' || isUnsent(testCase)) &&
-    failedSpecs.some(({ name }) => name === testCase.test.part);
+  const isRun = (judged: JudgedCase): boolean =>
+    isSpecCase(judged) &&
+    (judged.result.status === 'fail' || isUnsent(judged)) &&
+    failedSpecs.some(({ name }) => name === judged.test.part);
   const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
     const [unsent, sent] = partition(all.cases.filter(isRun), isUnsent);
     const [inCooldown, answered] = partition(sent, (testCase) => failsOnOwnCooldown(view, testCase));
@@ -69,15 +69,15 @@ export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: Reprod
 }
 
 /** Says what it means for the files that a test case fails once the providers behave as recorded. */
-export function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
-  if (failsOnOwnCooldown(view, testCase)) return 'replayed';
+export function outcomeWithProviders(view: RunView, judged: JudgedCase): Outcome {
+  if (failsOnOwnCooldown(view, judged)) return 'replayed';
   // The lab's nodes differ in nothing but their files.
-  const passesElsewhere = view.cases.some(({ test, result }) => test.part === testCase.test.part && result.status === 'pass');
-  if (passesElsewhere && !variesInRecord(view, testCase)) return 'reproduced';
+  const passesElsewhere = view.cases.some(({ test, result }) => test.part === judged.test.part && result.status === 'pass');
+  if (passesElsewhere && !variesInRecord(view, judged)) return 'reproduced';
   // A rotation whose members are in cooldown quotes no response of theirs.
-  if (failureOf(view, testCase).members !== undefined) return 'replayed';
+  if (failureOf(view, judged).members !== undefined) return 'replayed';
   const restsOnProvider =
-    isUnsent(testCase) || specFailureOf(view, testCase)?.assertion?.kind === 'answeredBy' || failsOnResponse(view, testCase);
+    isUnsent(judged) || specFailureOf(view, judged)?.assertion?.kind === 'answeredBy' || failsOnResponse(view, judged);
   return restsOnProvider ? 'replayed' : 'reproduced';
 }
 

@@ -69,7 +69,8 @@ function badMemberOf(view: RunView, member: string, replies: readonly BadReply[]
   const [example] = own;
   const response = example && responseOf(view, member, example);
   if (example === undefined || response === undefined) return undefined;
-  const tests = view.cases.filter((test) => isSpecCase(test) && test.test.part === example.testCase.test.part);
+  const { part } = example.testCase.test;
+  const tests = view.cases.filter((judged) => isSpecCase(judged) && judged.test.part === part);
   // If the member was right for another node, the failure is on the link to it.
   const isRightElsewhere = tests.some((test) => membersIn(test, 'rightMembers').includes(member));
   const nodes = isRightElsewhere ? uniq(own.flatMap(({ node }) => node ?? [])) : undefined;
@@ -87,7 +88,7 @@ function badMemberOf(view: RunView, member: string, replies: readonly BadReply[]
 /** Reads the results of the tests, and not their chats, because the order and the tokens of those differ between versions. */
 export function badMembers(view: RunView, findings: readonly Pick<RecordedFinding, 'finding' | 'cases'>[]): readonly BadMember[] {
   const replies = findings.flatMap(({ finding, cases }) => cases.flatMap((testCase) => badReplyOf(view, finding, testCase) ?? []));
-  return Object.values(groupBy(replies, ({ testCase, prompt }) => JSON.stringify([testCase.test.part, prompt]))).flatMap((alike) =>
+  return Object.values(groupBy(replies, ({ testCase: judged, prompt }) => JSON.stringify([judged.test.part, prompt]))).flatMap((alike) =>
     uniq(alike.flatMap(({ members }) => members)).flatMap((member) => badMemberOf(view, member, alike) ?? []),
   );
 }
