@@ -4,7 +4,7 @@ import { path, writeGenerated } from './generated.mjs';
 
 const CHECKS = 'packages/aisbf-check/src/checks';
 const INDEX = 'docs/reference/checks.md';
-const NAMES = 'packages/aisbf-check/src/run/vitest/check-names.ts';
+const NAMES = 'packages/aisbf-check/src/vitest/check-names.ts';
 
 const checks = ['verify', 'audit', 'watch']
   .flatMap((stage) => readdirSync(path(`${CHECKS}/${stage}`)).map((id) => ({ id, page: `${CHECKS}/${stage}/${id}/README.md` })))

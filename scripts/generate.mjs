@@ -9,7 +9,7 @@ const CORE = 'packages/aisbf-check/src';
 
 /** Each script with the files and folders that it reads and writes. It runs when one of them has changed. */
 const GENERATORS = {
-  'generate-check-index': [`${CORE}/checks`, `${CORE}/run/vitest/check-names.ts`, 'docs/reference/checks.md'],
+  'generate-check-index': [`${CORE}/checks`, `${CORE}/vitest/check-names.ts`, 'docs/reference/checks.md'],
   'generate-fault-list': ['docs/reference/faults.md', 'packages/lab/src/faults'],
   'generate-fault-traces': ['fixtures/corpus', 'docs/reference/faults.md', 'packages/lab/src/uses/reproduce/fault-traces.ts'],
 };

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { sharedDatabase } from '../../packages/aisbf-check/src/checks/verify/shared-database/check.js';
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
-import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { runSpecs } from '../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { startMariadb } from '../../packages/lab/src/components/stores/mariadb.js';
 import { startReplication } from '../../packages/lab/src/faults/catalogue/node-on-lagging-replica.js';

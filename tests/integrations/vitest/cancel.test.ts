@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createVitest } from 'vitest/node';
-import { aisbfCheck } from '../../../packages/aisbf-check/src/run/vitest/index.js';
+import { aisbfCheck } from '../../../packages/aisbf-check/src/vitest/index.js';
 import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
 import { aProject } from './project.js';
 

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type CliOptions, createVitest } from 'vitest/node';
-import { aisbfCheck } from '../../../packages/aisbf-check/src/run/vitest/index.js';
-import { setup } from '../../../packages/aisbf-check/src/run/vitest/plugin/global-setup-entry.js';
-import { SelectedFiles } from '../../../packages/aisbf-check/src/run/vitest/plugin/selected-files.js';
-import { setupWarnings } from '../../../packages/aisbf-check/src/run/vitest/plugin/setup-mistakes.js';
+import { aisbfCheck } from '../../../packages/aisbf-check/src/vitest/index.js';
+import { setup } from '../../../packages/aisbf-check/src/vitest/plugin/global-setup-entry.js';
+import { SelectedFiles } from '../../../packages/aisbf-check/src/vitest/plugin/selected-files.js';
+import { setupWarnings } from '../../../packages/aisbf-check/src/vitest/plugin/setup-mistakes.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from './project.js';
 

@@ -6,16 +6,16 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { specs as specsCheck } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
 import { subjectOf } from '../../../packages/aisbf-check/src/run/run-checks.js';
-import { CaseOutcomes, NOT_IN_RUN } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
-import { checkTest, unshownVerdictTests } from '../../../packages/aisbf-check/src/run/vitest/plugin/check-tests.js';
-import { errorReply } from '../../../packages/aisbf-check/src/run/vitest/plugin/error-reply.js';
-import { filterNotices } from '../../../packages/aisbf-check/src/run/vitest/plugin/notices.js';
-import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
-import { CANCEL, type RunJob, type RunnerRequest } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
-import { runScopeOf } from '../../../packages/aisbf-check/src/run/vitest/plugin/run-scope.js';
-import { RunnerProcess } from '../../../packages/aisbf-check/src/run/vitest/plugin/runner-process.js';
-import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
-import { createRetry } from '../../../packages/aisbf-check/src/run/vitest/retries.js';
+import { CaseOutcomes, NOT_IN_RUN } from '../../../packages/aisbf-check/src/vitest/case-outcomes.js';
+import { checkTest, unshownVerdictTests } from '../../../packages/aisbf-check/src/vitest/plugin/check-tests.js';
+import { errorReply } from '../../../packages/aisbf-check/src/vitest/plugin/error-reply.js';
+import { filterNotices } from '../../../packages/aisbf-check/src/vitest/plugin/notices.js';
+import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/vitest/plugin/options.js';
+import { CANCEL, type RunJob, type RunnerRequest } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
+import { runScopeOf } from '../../../packages/aisbf-check/src/vitest/plugin/run-scope.js';
+import { RunnerProcess } from '../../../packages/aisbf-check/src/vitest/plugin/runner-process.js';
+import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
+import { createRetry } from '../../../packages/aisbf-check/src/vitest/retries.js';
 import { runSpecs as assessSpecs, type Respond, startCluster } from '../../probe/specs/scripted-cluster.js';
 
 afterEach(() => {
@@ -208,7 +208,7 @@ test('the runner replies to each request after its run, and not to a cancellatio
   const realProcess = process;
   vi.stubGlobal('process', new Proxy(realProcess, { get: (_, key) => Reflect.get(key in channel ? channel : realProcess, key) }));
   using _restore = { [Symbol.dispose]: () => void vi.unstubAllGlobals() };
-  await import('../../../packages/aisbf-check/src/run/vitest/plugin/runner-entry.js');
+  await import('../../../packages/aisbf-check/src/vitest/plugin/runner-entry.js');
   const tests: RunnerRequest = { type: 'tests', file, deselectedTags: [] };
   for (const message of [tests, { type: 'run', job }, tests, { type: 'retry', cases: [], retryNumber: 1 }, CANCEL])
     await listeners.get('message')?.(message);

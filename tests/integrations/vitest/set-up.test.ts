@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { type CliOptions, createVitest } from 'vitest/node';
-import { aisbfCheck } from '../../../packages/aisbf-check/src/run/vitest/index.js';
-import { SpecFiles } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-files.js';
+import { aisbfCheck } from '../../../packages/aisbf-check/src/vitest/index.js';
+import { SpecFiles } from '../../../packages/aisbf-check/src/vitest/plugin/spec-files.js';
 import { aProject } from './project.js';
 
 /** Loads a project into Vitest in this process, and runs no test. */

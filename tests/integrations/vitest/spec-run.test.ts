@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { startFakeAisbf } from 'fake-aisbf';
 import { afterAll, expect, test, vi } from 'vitest';
-import { FailedProviders } from '../../../packages/aisbf-check/src/run/vitest/failed-providers.js';
-import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
-import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
 import { testFilesOf } from '../../../packages/aisbf-check/src/specs/file/spec-entries.js';
+import { FailedProviders } from '../../../packages/aisbf-check/src/vitest/failed-providers.js';
+import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/vitest/plugin/options.js';
+import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from './project.js';
 

@@ -8,10 +8,10 @@ import { z } from 'zod';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
-import type { SuiteOptions } from '../../../packages/aisbf-check/src/run/vitest/options.js';
-import { planSuite } from '../../../packages/aisbf-check/src/run/vitest/suite-plan.js';
-import { runForSuite } from '../../../packages/aisbf-check/src/run/vitest/suite-run.js';
-import { testNodes } from '../../../packages/aisbf-check/src/run/vitest/test-nodes.js';
+import type { SuiteOptions } from '../../../packages/aisbf-check/src/vitest/options.js';
+import { planSuite } from '../../../packages/aisbf-check/src/vitest/suite-plan.js';
+import { runForSuite } from '../../../packages/aisbf-check/src/vitest/suite-run.js';
+import { testNodes } from '../../../packages/aisbf-check/src/vitest/test-nodes.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { PLAIN_CONFIG } from './project.js';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
-import type { SelectedFile, TagSet } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
-import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/vitest/plugin/options.js';
+import type { SelectedFile, TagSet } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
+import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from './project.js';
 

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import type { PluginRequest } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
-import { listenForWorkers } from '../../../packages/aisbf-check/src/run/vitest/plugin/worker-socket.js';
+import type { PluginRequest } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
+import { listenForWorkers } from '../../../packages/aisbf-check/src/vitest/plugin/worker-socket.js';
 
 test('a request needs no half-closed socket, and may be split inside a character', async () => {
   const received: PluginRequest[] = [];

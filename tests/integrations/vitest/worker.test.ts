@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, type RunnerTestCase, TestRunner, test, vi } from 'vitest';
 import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
 import { messageOf } from '../../../packages/aisbf-check/src/record/record-error.js';
-import { defineCaseTest, defineFindingTest } from '../../../packages/aisbf-check/src/run/vitest/define-tests.js';
-import { clusterTests, type SuiteOptions } from '../../../packages/aisbf-check/src/run/vitest/index.js';
-import type { FileTests, Reply } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
-import { defineSpecFile } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-file-entry.js';
-import { listenForWorkers } from '../../../packages/aisbf-check/src/run/vitest/plugin/worker-socket.js';
-import type { TestOutcome } from '../../../packages/aisbf-check/src/run/vitest/test-outcome.js';
+import { defineCaseTest, defineFindingTest } from '../../../packages/aisbf-check/src/vitest/define-tests.js';
+import { clusterTests, type SuiteOptions } from '../../../packages/aisbf-check/src/vitest/index.js';
+import type { FileTests, Reply } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
+import { defineSpecFile } from '../../../packages/aisbf-check/src/vitest/plugin/spec-file-entry.js';
+import { listenForWorkers } from '../../../packages/aisbf-check/src/vitest/plugin/worker-socket.js';
+import type { TestOutcome } from '../../../packages/aisbf-check/src/vitest/test-outcome.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 
 afterEach(() => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CaseOutcomes } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
+import { CaseOutcomes } from '../../../packages/aisbf-check/src/vitest/case-outcomes.js';
 import { type Respond, runSpecs } from './scripted-cluster.js';
 
 const demandsToken: Respond = ({ url }) =>

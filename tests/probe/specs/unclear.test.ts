@@ -3,9 +3,9 @@ import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js'
 import { githubReporter } from '../../../packages/aisbf-check/src/report/github.js';
 import { renderShort } from '../../../packages/aisbf-check/src/report/short.js';
 import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
-import { CaseOutcomes } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
-import { findingTests } from '../../../packages/aisbf-check/src/run/vitest/finding-tests.js';
-import { findingNotices } from '../../../packages/aisbf-check/src/run/vitest/plugin/notices.js';
+import { CaseOutcomes } from '../../../packages/aisbf-check/src/vitest/case-outcomes.js';
+import { findingTests } from '../../../packages/aisbf-check/src/vitest/finding-tests.js';
+import { findingNotices } from '../../../packages/aisbf-check/src/vitest/plugin/notices.js';
 import { completion, type Respond, runSpecs } from './scripted-cluster.js';
 
 const node: Respond = ({ url, headers, body }) => {

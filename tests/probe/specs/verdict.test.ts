@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import { junitReporter } from '../../../packages/aisbf-check/src/report/junit.js';
 import { runAndFollow, runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
-import { runSpecs as runPlugin } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { runSpecs as runPlugin } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { completion, type Respond, startCluster } from './scripted-cluster.js';
 
 // Each run has two specs: "bot", a chat whose result varies, and "home", which passes.

@@ -7,7 +7,7 @@ import { repeatCommand } from '../../report/repeat.js';
 import { renderShort } from '../../report/short.js';
 import { renderTerminal } from '../../report/terminal.js';
 import { assessOnItsDay } from '../../run/assess.js';
-import { CaseOutcomes } from '../../run/vitest/case-outcomes.js';
+import { CaseOutcomes } from '../../vitest/case-outcomes.js';
 import { chatsOf } from '../facts/chats.js';
 import { cooldownWarningOf, safeCurlCommand, uncachedChatCommand } from './safe-commands.js';
 

@@ -1,0 +1,64 @@
+import { pick } from 'es-toolkit';
+import type { Budget, Cluster } from '../cluster-file/cluster.js';
+import type { RunView } from '../judge/run-view.js';
+import { failedCalls } from '../probe/failed-calls.js';
+import type { Spent } from '../record/events.js';
+import { type FollowOptions, type RunChecksResult, runAndFollow } from '../run/run-checks.js';
+import { FailedProviders } from './failed-providers.js';
+import { withCleanupOnInterrupt } from './worker-interrupt.js';
+
+export type SessionRunOptions = Omit<FollowOptions, 'cluster'> & {
+  readonly cluster: Cluster;
+  /** Vitest ends the run with this signal, and the user with `signal`. */
+  readonly cancellation?: AbortSignal | undefined;
+};
+
+/**
+ * Runs checks within a session, which is one Vitest process. The run cleans up after a signal, and avoids providers that failed earlier in the session.
+ * @param folder the folder that all workers of this Vitest process share
+ */
+export function runInSession(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
+  const failedProviders = new FailedProviders(folder, options.cluster);
+  return withCleanupOnInterrupt(options.cluster, async ({ signal, onTestData }) => {
+    const result = await runAndFollow({
+      ...options,
+      failedProviders: [...failedProviders.recent(), ...(options.failedProviders ?? [])],
+      signal: AbortSignal.any([signal, options.signal, options.cancellation].filter((given) => given !== undefined)),
+      onTestData(event) {
+        onTestData?.(event);
+        options.onTestData?.(event);
+      },
+    });
+    failedProviders.add(failedCalls(result.view.record));
+    return result;
+  });
+}
+
+const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const;
+
+export const NOTHING_SPENT: Spent = { requests: 0, completions: 0 };
+
+/** A quantity that neither run has measured stays absent. */
+export function addSpent(total: Spent, additional: Spent = NOTHING_SPENT): Spent {
+  const measured = AMOUNTS.filter((amount) => (total[amount] ?? additional[amount]) !== undefined);
+  const sumOf = (amount: (typeof AMOUNTS)[number]): number => (total[amount] ?? 0) + (additional[amount] ?? 0);
+  return { ...total, ...Object.fromEntries(measured.map((amount) => [amount, sumOf(amount)])) };
+}
+
+function remainingBudget(budget: Budget, spent: Spent): Budget {
+  const limited = AMOUNTS.filter((amount) => budget[amount] !== undefined);
+  const remainderOf = (amount: (typeof AMOUNTS)[number]): number => Math.max(0, (budget[amount] ?? 0) - (spent[amount] ?? 0));
+  return { ...budget, ...Object.fromEntries(limited.map((amount) => [amount, remainderOf(amount)])) };
+}
+
+/** Returns the options of a run that follows a first run, such as a retry. The follow-up run gets the remaining budget. */
+export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }: RunView, spent: Spent): SessionRunOptions {
+  const { budget } = first.cluster;
+  const cluster = {
+    ...first.cluster,
+    ...(budget === undefined ? {} : { budget: remainingBudget(budget, spent) }),
+    contract: contract.id,
+    release: contract.release,
+  };
+  return { ...pick(first, ['signal', 'onTestData', 'timeoutMs', 'vantage']), cluster, disambiguate: false };
+}
