@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
-import { BudgetLedger } from '../../packages/aisbf-check/src/probe/scheduler/budget.js';
 import { RESERVED_TOKENS_PER_CHAT } from '../../packages/aisbf-check/src/record/tokens-of.js';
+import { BudgetLedger } from '../../packages/aisbf-check/src/runner/scheduler/budget.js';
 import { clusterOf, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { chat, completion, get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';

@@ -8,10 +8,10 @@ import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js'
 import type { BracketResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';
-import { sendBatch } from '../../packages/aisbf-check/src/probe/scheduler/send-batch.js';
-import { Session } from '../../packages/aisbf-check/src/probe/session.js';
 import { renderTerminal } from '../../packages/aisbf-check/src/report/terminal.js';
 import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
+import { sendBatch } from '../../packages/aisbf-check/src/runner/scheduler/send-batch.js';
+import { Session } from '../../packages/aisbf-check/src/runner/session.js';
 import {
   checkSending,
   clusterOf,

@@ -1,9 +1,9 @@
 import type { ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
 import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
-import { HttpProbe } from '../../packages/aisbf-check/src/probe/transports/http/http-probe.js';
-import { Tokens } from '../../packages/aisbf-check/src/probe/transports/tokens.js';
 import { Redactor } from '../../packages/aisbf-check/src/record/redact.js';
+import { HttpProbe } from '../../packages/aisbf-check/src/runner/transports/http/http-probe.js';
+import { Tokens } from '../../packages/aisbf-check/src/runner/transports/tokens.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { chat, completion, get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { expect, test } from 'vitest';
-import { LoadMonitor } from '../../packages/aisbf-check/src/probe/targets/local-machine/load-monitor.js';
+import { LoadMonitor } from '../../packages/aisbf-check/src/runner/targets/local-machine/load-monitor.js';
 
 const BLOCKED_MS = 900;
 

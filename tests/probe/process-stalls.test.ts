@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { EventLoopStalls } from '../../packages/aisbf-check/src/probe/transports/stores/event-loop-stalls.js';
+import { EventLoopStalls } from '../../packages/aisbf-check/src/runner/transports/stores/event-loop-stalls.js';
 
 test('a stall of this process is reported once, however soon after the last reading it began', async () => {
   const pauses = new EventLoopStalls();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
-import { phaseOf } from '../../packages/aisbf-check/src/probe/scheduler/phase.js';
 import { run } from '../../packages/aisbf-check/src/run/probe-cluster.js';
+import { phaseOf } from '../../packages/aisbf-check/src/runner/scheduler/phase.js';
 import {
   CONTRACT,
   checkSending,

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
-import { Dispatchers } from '../../packages/aisbf-check/src/probe/transports/http/dispatchers.js';
-import { sourceAddress } from '../../packages/aisbf-check/src/probe/transports/http/http-probe.js';
-import type { HttpTarget } from '../../packages/aisbf-check/src/probe/transports/http/http-target.js';
+import { Dispatchers } from '../../packages/aisbf-check/src/runner/transports/http/dispatchers.js';
+import { sourceAddress } from '../../packages/aisbf-check/src/runner/transports/http/http-probe.js';
+import type { HttpTarget } from '../../packages/aisbf-check/src/runner/transports/http/http-target.js';
 import { NO_LIMITS } from '../../packages/aisbf-check/testing/probe/no-limits.js';
 
 const placeAt = (address: string): HttpTarget => ({ url: new URL(address), origin: new URL(address).origin });

@@ -3,7 +3,7 @@ import { redisRequest } from '../../packages/aisbf-check/src/engine/probes/redis
 import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
-import { classifyStoreError } from '../../packages/aisbf-check/src/probe/transports/stores/store-outcome.js';
+import { classifyStoreError } from '../../packages/aisbf-check/src/runner/transports/stores/store-outcome.js';
 import { clusterOf, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { type Stores, startStores } from './support/stores.js';
 

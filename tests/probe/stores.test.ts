@@ -6,7 +6,7 @@ import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js'
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
-import { RedisProbe } from '../../packages/aisbf-check/src/probe/transports/stores/redis-probe.js';
+import { RedisProbe } from '../../packages/aisbf-check/src/runner/transports/stores/redis-probe.js';
 import { clusterOf, LIMITS, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { rawServer, tcpServer } from './support/servers.js';
 import { type Stores, startStores } from './support/stores.js';

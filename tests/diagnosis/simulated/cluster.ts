@@ -1,5 +1,5 @@
 import { partition, pick } from 'es-toolkit';
-import { oneIdentityEach } from '../../../packages/aisbf-check/src/probe/scheduler/spread-identities.js';
+import { oneIdentityEach } from '../../../packages/aisbf-check/src/runner/scheduler/spread-identities.js';
 import { drawNumber, drawOne, type Random, shuffled } from './draw.js';
 
 /** The numbers of nodes, identities and routes. */

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { failedCalls } from '../../../packages/aisbf-check/src/probe/failed-calls.js';
+import { failedCalls } from '../../../packages/aisbf-check/src/runner/failed-calls.js';
 import { completion, runSpecs } from './scripted-cluster.js';
 
 const WRITE = `- name: write

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
-import { TimeLimitError } from '../../../packages/aisbf-check/src/probe/time-limit.js';
 import { type RunChecksOptions, runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
+import { TimeLimitError } from '../../../packages/aisbf-check/src/runner/time-limit.js';
 import { completion, type Respond, startCluster } from './scripted-cluster.js';
 import { type Chat, errorOf, respondWith, specOn } from './scripted-providers.js';
 

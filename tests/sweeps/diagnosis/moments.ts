@@ -8,10 +8,10 @@ import { type CaseId, caseId } from '../../../packages/aisbf-check/src/model/cas
 import type { Observation } from '../../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../../packages/aisbf-check/src/model/test-result.js';
-import type { RunSnapshot } from '../../../packages/aisbf-check/src/probe/interim.js';
-import { safeToPauseAfterMs, waitingStateOf } from '../../../packages/aisbf-check/src/probe/targets/in-flight.js';
-import { Ledgers } from '../../../packages/aisbf-check/src/probe/targets/ledger.js';
 import type { RunRecord } from '../../../packages/aisbf-check/src/record/events.js';
+import type { RunSnapshot } from '../../../packages/aisbf-check/src/runner/interim.js';
+import { safeToPauseAfterMs, waitingStateOf } from '../../../packages/aisbf-check/src/runner/targets/in-flight.js';
+import { Ledgers } from '../../../packages/aisbf-check/src/runner/targets/ledger.js';
 
 /** The state of a run at a quiet moment: no request was in flight, or only slow ones. It is valid until the next moment is generated. */
 export interface Moment extends RunSnapshot {

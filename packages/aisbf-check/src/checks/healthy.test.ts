@@ -8,7 +8,7 @@ import { PROBE_REVISION } from '../engine/recorded-choices.js';
 import { maxPollsWithin } from '../engine/retries.js';
 import { caseId } from '../model/case-id.js';
 import type { ConvergenceRequest, ProbeRequest, Step } from '../model/probe-request.js';
-import { planRun, type Selection } from '../probe/plan.js';
+import { planRun, type Selection } from '../runner/plan.js';
 import { revocation } from './audit/revocation/check.js';
 import { allChecks } from './registry.js';
 import { routeMatrix } from './verify/route-matrix/check.js';

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { labOf } from '../../testing/stored/other-sizes.js';
 import { healthy } from '../../testing/stored/records.js';
 import { contextOf } from '../../testing/stored/rerun.js';
-import { planRun } from '../probe/plan.js';
-import { usualCostOfPlan } from '../probe/usual-cost.js';
+import { planRun } from '../runner/plan.js';
+import { usualCostOfPlan } from '../runner/usual-cost.js';
 import { checkCatalogue } from './catalogue.js';
 import { allChecks } from './registry.js';
 

@@ -6,7 +6,7 @@ import { DECLARATIONS, type SkipReason } from '../engine/declare.js';
 import { notEvaluated, skippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
 import type { TestResult } from '../model/test-result.js';
-import { planRun } from '../probe/plan.js';
+import { planRun } from '../runner/plan.js';
 import { suggestedAdditionsOf } from './additions.js';
 import { buildDocument } from './build-document.js';
 import type { Document } from './document.js';

@@ -3,7 +3,7 @@ import { casesToRepeat } from '../diagnose/cases-to-repeat.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import type { Allowance } from '../model/effect.js';
-import type { ChooseRepeats } from '../probe/scheduler/repeat-cases.js';
+import type { ChooseRepeats } from '../runner/scheduler/repeat-cases.js';
 
 /** `runChecks` loads this module lazily, when a run begins. */
 

@@ -1,8 +1,8 @@
 import { checkCatalogue } from '../checks/catalogue.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Check } from '../engine/check.js';
-import { type RunOptions as RunnerOptions, runProbes } from '../probe/run.js';
 import type { RunEvent } from '../record/events.js';
+import { type RunOptions as RunnerOptions, runProbes } from '../runner/run.js';
 
 export type RunOptions = Omit<RunnerOptions, 'catalogue'>;
 

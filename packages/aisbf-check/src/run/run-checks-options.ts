@@ -9,8 +9,8 @@ import type { Rollout } from '../model/rollout.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
-import type { ShardOf } from '../probe/shard.js';
 import type { RunEvent } from '../record/events.js';
+import type { ShardOf } from '../runner/shard.js';
 
 /** The options of `runChecks`. A run writes its probes and responses to a run record, from which the results are computed. */
 export interface RunChecksOptions {

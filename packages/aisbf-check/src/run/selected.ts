@@ -3,8 +3,8 @@ import type { Contract } from '../contracts/contract.js';
 import { contractFor } from '../contracts/registry.js';
 import type { Check } from '../engine/check.js';
 import { omitUndefined } from '../model/omit-undefined.js';
-import { declaredContract } from '../probe/detect-contract.js';
 import type { Narrowed } from '../record/scope-of-run.js';
+import { declaredContract } from '../runner/detect-contract.js';
 import { type RunChecksOptions, selectionOf } from './run-checks.js';
 
 /** The checks, nodes, routes, identities and specs that a run is limited to, in the form that `runChecks` takes. */

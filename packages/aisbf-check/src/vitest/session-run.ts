@@ -1,9 +1,9 @@
 import { pick } from 'es-toolkit';
 import type { Budget, Cluster } from '../cluster-file/cluster.js';
 import type { RunView } from '../judge/run-view.js';
-import { failedCalls } from '../probe/failed-calls.js';
 import type { Spent } from '../record/events.js';
 import { type FollowOptions, type RunChecksResult, runAndFollow } from '../run/run-checks.js';
+import { failedCalls } from '../runner/failed-calls.js';
 import { FailedProviders } from './failed-providers.js';
 import { withCleanupOnInterrupt } from './worker-interrupt.js';
 

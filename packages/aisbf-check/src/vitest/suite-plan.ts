@@ -1,8 +1,8 @@
 import { omit, uniqBy } from 'es-toolkit';
 import { closest } from 'fastest-levenshtein';
-import type { Selection } from '../probe/plan.js';
 import { terminalText } from '../report/terminal-text.js';
 import { type RunChecksOptions, type Subject, selectionOf, subjectOf } from '../run/run-checks.js';
+import type { Selection } from '../runner/plan.js';
 import { type CheckObject, SUITE_OPTION_RULES, type SuiteOptions, sharesRun } from './options.js';
 import { validateOptions } from './validate-options.js';
 

@@ -1,8 +1,8 @@
 import { pick } from 'es-toolkit';
-import { secretsOf } from '../probe/transports/tokens.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
 import { assess } from '../run/assess.js';
 import { type RunChecksResult, selectionOf } from '../run/run-checks.js';
+import { secretsOf } from '../runner/transports/tokens.js';
 import { errorOf } from './end-test.js';
 import type { OnRerun } from './options.js';
 import { followUpOptions, runInSession, type SessionRunOptions } from './session-run.js';

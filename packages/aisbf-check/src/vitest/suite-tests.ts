@@ -1,10 +1,10 @@
 import { sortBy } from 'es-toolkit';
 import { test } from 'vitest';
 import { SPECS_CHECK } from '../model/spec.js';
-import { isCaseSelected } from '../probe/plan.js';
 import { terminalText } from '../report/terminal-text.js';
 import { settleAssessment } from '../run/assess.js';
 import { onlyCases } from '../run/only-cases.js';
+import { isCaseSelected } from '../runner/plan.js';
 import { specOf } from '../specs/spec-of.js';
 import { CaseOutcomes } from './case-outcomes.js';
 import { defineCaseTest, defineFindingTest } from './define-tests.js';

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import type { Outcome } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
-import { Ledgers } from '../../src/probe/targets/ledger.js';
+import { Ledgers } from '../../src/runner/targets/ledger.js';
 import { answered } from '../checks/outcomes.js';
 import { clusterOf } from './clusters.js';
 

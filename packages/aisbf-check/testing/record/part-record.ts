@@ -10,12 +10,12 @@ import { notSentPlaceholder } from '../../src/engine/not-sent.js';
 import { recordedChoices } from '../../src/engine/recorded-choices.js';
 import type { Observation } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
-import { planRun } from '../../src/probe/plan.js';
-import type { PlannedCase } from '../../src/probe/scheduler/collect-probes.js';
-import { lowestPhase } from '../../src/probe/scheduler/phase.js';
-import type { ShardOf } from '../../src/probe/shard.js';
 import type { RunRecord } from '../../src/record/events.js';
 import { spentBy } from '../../src/record/spent.js';
+import { planRun } from '../../src/runner/plan.js';
+import type { PlannedCase } from '../../src/runner/scheduler/collect-probes.js';
+import { lowestPhase } from '../../src/runner/scheduler/phase.js';
+import type { ShardOf } from '../../src/runner/shard.js';
 import { borrowed, type Rename, repeatsWord, sameForSamePrompt } from '../stored/borrowed.js';
 import type { Edit } from '../stored/edits.js';
 

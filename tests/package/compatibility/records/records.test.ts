@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { allChecks } from '../../../../packages/aisbf-check/src/checks/registry.js';
 import { caseId } from '../../../../packages/aisbf-check/src/model/case-id.js';
 import type { TestCase } from '../../../../packages/aisbf-check/src/model/test-case.js';
-import { planRun } from '../../../../packages/aisbf-check/src/probe/plan.js';
+import { planRun } from '../../../../packages/aisbf-check/src/runner/plan.js';
 import { judged, lostKinds } from '../../../../packages/aisbf-check/testing/record/looked-for.js';
 import { releasedRecords, saidOf } from '../../../../packages/aisbf-check/testing/record/released-records.js';
 

@@ -1,9 +1,9 @@
 import type { Release, Reply } from 'fake-aisbf/conformance';
 import { type Door, doorOf, type Node, responseOf } from 'fake-aisbf/conformance';
 import type { ErrorClass } from '../../model/observation.js';
-import { classifyHttpError } from '../../probe/transports/http/classify-http.js';
-import { ProxyError } from '../../probe/transports/http/proxy-error.js';
 import { oneLine } from '../../report/one-line.js';
+import { classifyHttpError } from '../../runner/transports/http/classify-http.js';
+import { ProxyError } from '../../runner/transports/http/proxy-error.js';
 
 /** The two variable parts of the message `Failed to verify URL: WHY. Please PLEASE.` */
 type Advice = readonly [why: string, please: string];

@@ -6,8 +6,8 @@ import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { unquoted } from '../../cluster-file/typing-mistakes.js';
 import { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
-import { throughTunnel } from '../../probe/transports/http/connectors.js';
 import { UsageError } from '../../run/exit-codes.js';
+import { throughTunnel } from '../../runner/transports/http/connectors.js';
 import type { Io } from '../process/io.js';
 
 export interface VerifyOptions {

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { Cluster, ClusterNode, DnsName } from '../../cluster-file/cluster.js';
 import { answerLimitOf, hostOf, machinesAmong, shortageOf } from '../../cluster-file/dns-names.js';
 import { proxyFor } from '../../cluster-file/proxy-for.js';
-import { type Resolution, resolveName } from '../../probe/transports/http/resolve.js';
+import { type Resolution, resolveName } from '../../runner/transports/http/resolve.js';
 import type { Complaint } from './complaint.js';
 
 interface NamedHost {

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Certificate, TlsResponse } from '../../model/observation.js';
-import { TlsProbe } from '../../probe/transports/http/tls-probe.js';
+import { TlsProbe } from '../../runner/transports/http/tls-probe.js';
 import type { TlsAnswer } from './answers.js';
 
 export interface Trust {

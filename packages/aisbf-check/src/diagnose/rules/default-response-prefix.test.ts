@@ -7,7 +7,7 @@ import { rewritten } from '../../../testing/stored/store-responses.js';
 import type { Neighbour, RedisTarget } from '../../cluster-file/cluster.js';
 import type { RedisResponse } from '../../model/observation.js';
 import type { ProbeRequest, RedisRequest } from '../../model/probe-request.js';
-import { countByPrefix } from '../../probe/transports/stores/count-prefixes.js';
+import { countByPrefix } from '../../runner/transports/stores/count-prefixes.js';
 
 const WARNING = 'response-prefix-may-be-shared';
 const stateKey = (prefix: string): string => `${prefix}aisbf:provider_manual_disabled:global:alpha`;

@@ -7,7 +7,7 @@ import { judgeRecord } from '../../judge/judge.js';
 import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { Finding } from '../../model/finding.js';
 import { SPECS_CHECK } from '../../model/spec.js';
-import type { RunSnapshot } from '../../probe/interim.js';
+import type { RunSnapshot } from '../../runner/interim.js';
 import { CERTAIN_AFTER_MS, certainAfterMs, decisiveCases } from './certainty.js';
 import { collectEvidence } from './evidence.js';
 

@@ -8,7 +8,7 @@ import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Suspect } from '../../model/finding.js';
-import type { RunSnapshot } from '../../probe/interim.js';
+import type { RunSnapshot } from '../../runner/interim.js';
 
 export interface InterimEvidence {
   /** The run as if it ended now, with provisional results for the test cases that have not ended. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { isPlainObject } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Spec } from '../../model/spec.js';
-import { secretsOf } from '../../probe/transports/tokens.js';
+import { secretsOf } from '../../runner/transports/tokens.js';
 import type { CaseOutcomes } from '../case-outcomes.js';
 import type { FindingTest } from '../test-outcome.js';
 import type { PassedTests, RunJob } from './protocol.js';

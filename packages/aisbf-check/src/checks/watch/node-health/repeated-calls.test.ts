@@ -5,7 +5,7 @@ import { instead, type Where } from '../../../../testing/stored/edits.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { contextOf, rerun } from '../../../../testing/stored/rerun.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
-import { planRun } from '../../../probe/plan.js';
+import { planRun } from '../../../runner/plan.js';
 import { nodeHealth } from '../../verify/node-health/check.js';
 import { routeMatrix } from '../../verify/route-matrix/check.js';
 

@@ -1,7 +1,7 @@
 import { sumBy } from 'es-toolkit';
 import { hostOf, machinesAmong } from '../../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
-import { resolveName } from '../../../probe/transports/http/resolve.js';
+import { resolveName } from '../../../runner/transports/http/resolve.js';
 import type { Io } from '../../process/io.js';
 import { isHttps, type TlsAnswer, type UserAnswer } from '../answers.js';
 import { draftCluster } from '../draft-cluster.js';

@@ -5,10 +5,10 @@ import { parseJson } from '../../../model/json-text.js';
 import type { ErrorClass } from '../../../model/observation.js';
 import { packageInfo } from '../../../model/package-info.js';
 import type { Bearer, Destination, HttpRequest } from '../../../model/probe-request.js';
-import { HttpProbe } from '../../../probe/transports/http/http-probe.js';
-import { secretsOf, Tokens } from '../../../probe/transports/tokens.js';
-import { Trace } from '../../../probe/transports/trace.js';
 import { Redactor } from '../../../record/redact.js';
+import { HttpProbe } from '../../../runner/transports/http/http-probe.js';
+import { secretsOf, Tokens } from '../../../runner/transports/tokens.js';
+import { Trace } from '../../../runner/transports/trace.js';
 
 /** A response with its secrets redacted, or the reason why there is none. */
 export type GetResult =

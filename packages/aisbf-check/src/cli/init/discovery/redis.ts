@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster-file/cluster.js';
-import { RedisProbe } from '../../../probe/transports/stores/redis-probe.js';
+import { RedisProbe } from '../../../runner/transports/stores/redis-probe.js';
 import type { RedisScan } from './observations.js';
 
 /** These patterns match the nodes' state keys and their response cache keys. `init` infers the configured key prefixes from the matches. */
