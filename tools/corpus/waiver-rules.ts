@@ -5,10 +5,10 @@ import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import type { Waiver } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { originsOf } from '../../packages/aisbf-check/src/diagnose/describe/identities.js';
 import { diagnoseFully } from '../../packages/aisbf-check/src/diagnose/diagnose.js';
-import { settle } from '../../packages/aisbf-check/src/diagnose/policy/settle.js';
 import { explainedBy } from '../../packages/aisbf-check/src/diagnose/resolve/claim-helpers.js';
 import { isFailedCase } from '../../packages/aisbf-check/src/judge/result-queries.js';
 import { blocksRun } from '../../packages/aisbf-check/src/model/standing.js';
+import { settle } from '../../packages/aisbf-check/src/verdict/settle.js';
 import { withCluster } from '../../packages/aisbf-check/testing/stored/given-results.js';
 
 const hasSuspect = ({ culprits }: Pick<Finding, 'culprits'>): boolean => culprits.length > 0;

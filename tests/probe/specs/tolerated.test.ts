@@ -4,10 +4,10 @@ import { startFakeAisbf } from 'fake-aisbf';
 import { describe, expect, test } from 'vitest';
 import { findDefinition } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { QUICK_FINDINGS } from '../../../packages/aisbf-check/src/diagnose/policy/quick-findings.js';
-import { requiredChecks } from '../../../packages/aisbf-check/src/diagnose/policy/required-checks.js';
 import { junitReporter, renderJUnit } from '../../../packages/aisbf-check/src/report/junit.js';
 import { renderShort } from '../../../packages/aisbf-check/src/report/short.js';
 import { type RunChecksOptions, runChecks, subjectOf } from '../../../packages/aisbf-check/src/run/run-checks.js';
+import { requiredChecks } from '../../../packages/aisbf-check/src/verdict/required-checks.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from '../../integrations/vitest/project.js';
 

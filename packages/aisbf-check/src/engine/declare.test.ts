@@ -12,8 +12,8 @@ import { sharedCache } from '../checks/verify/shared-cache/check.js';
 import { sharedDatabase } from '../checks/verify/shared-database/check.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { parseCluster } from '../cluster-file/load.js';
-import { canPass } from '../diagnose/policy/required-checks.js';
 import type { RunRecord } from '../record/events.js';
+import { canPass } from '../verdict/required-checks.js';
 import { DECLARATIONS } from './declare.js';
 import { notEvaluated, skippedForMissingSetting, worst } from './results.js';
 

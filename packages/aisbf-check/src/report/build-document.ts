@@ -1,8 +1,6 @@
 import { omit, pick } from 'es-toolkit';
 import type { Comparison } from '../changes/against/comparison.js';
 import { type Cause, type Diagnosis, findingsByCase } from '../diagnose/diagnosis.js';
-import { canPass } from '../diagnose/policy/required-checks.js';
-import { type Settlement, settle } from '../diagnose/policy/settle.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
@@ -12,6 +10,8 @@ import { blocksRun, countStandings } from '../model/standing.js';
 import type { Severity } from '../model/test-case.js';
 import { missingShardsIn } from '../record/gaps.js';
 import { spentWithoutDuplicates } from '../record/spent.js';
+import { canPass } from '../verdict/required-checks.js';
+import { type Settlement, settle } from '../verdict/settle.js';
 import { summarizeChecks } from './check-summary.js';
 import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';

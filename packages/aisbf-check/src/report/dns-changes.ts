@@ -1,6 +1,6 @@
 import { answerLimitOf, hostOf } from '../cluster-file/dns-names.js';
-import { type NodeChange, nodeChangesOf } from '../diagnose/policy/node-changes.js';
 import type { RunView } from '../judge/run-view.js';
+import { type NodeChange, nodeChangesOf } from '../verdict/node-changes.js';
 import { type Inconclusive, RERUN_AFTER_ROLLOUT } from './inconclusive.js';
 
 function changeText({ host, left, joined }: NodeChange): string {

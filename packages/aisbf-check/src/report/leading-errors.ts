@@ -1,5 +1,4 @@
 import { uniq, uniqBy } from 'es-toolkit';
-import { failsRun } from '../diagnose/policy/exit-code.js';
 import { failureFact } from '../diagnose/specs/failure-facts.js';
 import { decisiveReply } from '../diagnose/specs/replies.js';
 import { failedAssertionOf, hasWrongContent } from '../diagnose/specs/wrong-replies.js';
@@ -8,6 +7,7 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { memoizePerObject } from '../model/once.js';
 import { quote } from '../specs/expect/values.js';
+import { failsRun } from '../verdict/exit-code.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { adviceOf, restatesFailure } from './folded-findings.js';

@@ -1,12 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
 import { memoize, sumBy, uniq, uniqBy } from 'es-toolkit';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
-import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { suspectsName } from '../model/fingerprint.js';
 import { plural } from '../model/plural.js';
 import { runnable } from '../model/runnable.js';
+import { failsRun } from '../verdict/exit-code.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import { renderComparison } from './comparison/comparison-terminal.js';

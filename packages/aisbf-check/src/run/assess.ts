@@ -5,7 +5,6 @@ import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import { findingsByCase } from '../diagnose/diagnosis.js';
 import { applyBaseline, type Baseline } from '../diagnose/policy/baseline.js';
-import { type Settlement, type SettleOptions, settle } from '../diagnose/policy/settle.js';
 import { allRules } from '../diagnose/rules/registry.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
@@ -20,6 +19,7 @@ import type { RunRecord, RunStarted } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { buildDocument } from '../report/build-document.js';
 import { withExplainedSpecs } from '../report/specs/explained-specs.js';
+import { type Settlement, type SettleOptions, settle } from '../verdict/settle.js';
 
 export type { Assessment } from '../report/assessment.js';
 

@@ -6,7 +6,6 @@ import type { Cause } from '../diagnose/diagnosis.js';
 import { isTokenProbe, isUnknownToken } from '../diagnose/facts/case-kinds.js';
 import { specsUnsentAfterHang } from '../diagnose/facts/unsent-specs.js';
 import { applyBaseline } from '../diagnose/policy/baseline.js';
-import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import { isTimingFailure, observationsOf } from '../judge/observer/timing-failures.js';
@@ -21,6 +20,7 @@ import { BALANCER_TESTS } from '../runner/spot-check.js';
 import { expectedRejectionOf } from '../specs/judge-rejection.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
 import { specOf } from '../specs/spec-of.js';
+import { failsRun } from '../verdict/exit-code.js';
 import type { AssessOptions } from './assess.js';
 import { hasClearSuspect } from './early/certain-findings.js';
 

@@ -1,6 +1,5 @@
 import { omit, uniq } from 'es-toolkit';
 import { DEFAULT_CLUSTER_FILE } from '../cluster-file/find-cluster-file.js';
-import { failsRun } from '../diagnose/policy/exit-code.js';
 import { observationsOf } from '../judge/observer/timing-failures.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Effect } from '../model/effect.js';
@@ -10,6 +9,7 @@ import { allowOption, permissionsOfRun, toolCommand } from '../model/tool-comman
 import type { Assessment } from '../report/assessment.js';
 import { allStepsOf } from '../specs/permissions.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
+import { failsRun } from '../verdict/exit-code.js';
 import { casesThatShow } from './tested-again.js';
 
 /** A spec may have failed before its last step, and a check may pass on weaker evidence than that of its failure. */

@@ -1,9 +1,6 @@
 import { once, uniq, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf, isOfEndedLab } from '../diagnose/phrases/safe-commands.js';
-import { failsRun } from '../diagnose/policy/exit-code.js';
-import { isResultOwed, lacksPermission } from '../diagnose/policy/owed-tests.js';
-import type { Settlement, SettleOptions } from '../diagnose/policy/settle.js';
 import { failureFact } from '../diagnose/specs/failure-facts.js';
 import { dataString } from '../judge/result-queries.js';
 import type { JudgedCase } from '../judge/run-view.js';
@@ -26,6 +23,9 @@ import { caseFailure, type FailureDetails, failureDetails } from '../report/spec
 import { terminalText } from '../report/terminal-text.js';
 import { settleAssessment } from '../run/assess.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
+import { failsRun } from '../verdict/exit-code.js';
+import { isResultOwed, lacksPermission } from '../verdict/owed-tests.js';
+import type { Settlement, SettleOptions } from '../verdict/settle.js';
 import { caseDetails } from './allure-details.js';
 import { errorBlocks } from './error-blocks.js';
 import { type OwnCause, ownCauseIn } from './own-cause.js';

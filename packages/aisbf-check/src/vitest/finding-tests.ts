@@ -1,6 +1,5 @@
 import { groupBy } from 'es-toolkit';
 import { safeRerunCommand } from '../diagnose/phrases/safe-commands.js';
-import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
@@ -10,6 +9,7 @@ import { renderFinding, waivedText } from '../report/finding-text.js';
 import { MAX_SHORT_COMMAND_LENGTH } from '../report/repeat.js';
 import { styleOf } from '../report/style.js';
 import { terminalText } from '../report/terminal-text.js';
+import { failsRun } from '../verdict/exit-code.js';
 import { findingDetails } from './allure-details.js';
 import type { CaseOutcomes } from './case-outcomes.js';
 import { blockOfFinding } from './error-blocks.js';

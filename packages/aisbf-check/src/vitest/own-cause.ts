@@ -1,10 +1,10 @@
-import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { JudgedCase } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
 import type { Severity } from '../model/test-case.js';
 import type { Assessment } from '../report/assessment.js';
 import { restatesFailure } from '../report/folded-findings.js';
+import { failsRun } from '../verdict/exit-code.js';
 
 /** Returns the fingerprint of the finding that a failed test shows as its cause. */
 export type OwnCause = (testCase: JudgedCase) => string | undefined;

@@ -1,9 +1,9 @@
-import { isResultOwed, lacksPermission } from '../diagnose/policy/owed-tests.js';
 import { groupedBy, hasCode } from '../judge/result-queries.js';
 import type { JudgedCase } from '../judge/run-view.js';
 import { plural } from '../model/plural.js';
 import { terminalText } from '../report/terminal-text.js';
 import { declaredSpecNameOf, specNameOf } from '../specs/short-forms.js';
+import { isResultOwed, lacksPermission } from '../verdict/owed-tests.js';
 import type { CaseOutcomes } from './case-outcomes.js';
 import type { FindingTest } from './test-outcome.js';
 

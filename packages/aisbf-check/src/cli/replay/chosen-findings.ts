@@ -1,8 +1,8 @@
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Assessment } from '../../report/assessment.js';
 import { casesThatShow } from '../../run/tested-again.js';
+import { failsRun } from '../../verdict/exit-code.js';
 
 export interface CaseFilters {
   readonly testCase?: readonly string[];

@@ -1,7 +1,5 @@
 import { intersectionWith, isEqual, minBy, pick, uniqBy } from 'es-toolkit';
 import { joinAllNames } from '../../diagnose/phrases/suspect-names.js';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
-import { isResultOwed } from '../../diagnose/policy/owed-tests.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesWithIds, dataString, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
@@ -24,6 +22,8 @@ import {
   testNameOf,
   testsOnNodes,
 } from '../../run/tested-again.js';
+import { failsRun } from '../../verdict/exit-code.js';
+import { isResultOwed } from '../../verdict/owed-tests.js';
 import { type CaseFilters, type ChosenFinding, isWanted } from './chosen-findings.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
 import { nodeChangesBetween, successorsOf } from './successors.js';

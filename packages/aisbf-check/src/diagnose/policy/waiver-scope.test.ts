@@ -3,10 +3,10 @@ import { caseWith, findingWith, SPEC_ON_N1, suspect, viewWith, WAIVED, waiverWit
 import type { Waiver } from '../../cluster-file/cluster.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { waivesMissingResult } from '../../verdict/waived-results.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { isUntested } from './untested-waivers.js';
-import { waivesMissingResult } from './waived-results.js';
 import { applyWaivers, waivedPartsOf } from './waivers.js';
 
 const now = new Date('2026-05-05T12:00:00Z');

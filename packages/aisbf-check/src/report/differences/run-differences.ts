@@ -1,11 +1,11 @@
 import { uniqBy, without } from 'es-toolkit';
-import type { Settlement } from '../../diagnose/policy/settle.js';
 import type { Difference } from '../../differences/difference.js';
 import { findDifferences } from '../../differences/find-differences.js';
 import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { blocksRun } from '../../model/standing.js';
+import type { Settlement } from '../../verdict/settle.js';
 import type { Assessment } from '../assessment.js';
 
 interface DiagnosedRun extends Pick<Assessment, 'view' | 'causes'> {

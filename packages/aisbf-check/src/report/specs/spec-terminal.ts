@@ -1,5 +1,4 @@
 import { partition } from 'es-toolkit';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
 import type { Difference } from '../../differences/difference.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
@@ -8,6 +7,7 @@ import type { Finding } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import { plural } from '../../model/plural.js';
 import { shortenInMiddle } from '../../model/shortened.js';
+import { failsRun } from '../../verdict/exit-code.js';
 import type { Document } from '../document.js';
 import type { CasesOptions } from '../failing-cases.js';
 import { restatesFailure } from '../folded-findings.js';

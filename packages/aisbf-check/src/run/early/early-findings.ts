@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks';
 import { applyBaseline } from '../../diagnose/policy/baseline.js';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { RunSnapshot, RunSnapshotReader, Waiting } from '../../runner/interim.js';
+import { failsRun } from '../../verdict/exit-code.js';
 import type { RunChecksOptions } from '../run-checks-options.js';
 import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';

@@ -1,5 +1,4 @@
 import type { Waiver } from '../../cluster-file/cluster.js';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { isAbout } from '../../diagnose/policy/waivers.js';
 import type { Check } from '../../engine/check.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
@@ -13,6 +12,7 @@ import type { TestCase } from '../../model/test-case.js';
 import type { CaseGroup, TestTally } from '../../report/test-tally.js';
 import type { RunSnapshot, RunSnapshotReader } from '../../runner/interim.js';
 import { activeSpecNames, specNameOf } from '../../specs/short-forms.js';
+import { failsRun } from '../../verdict/exit-code.js';
 import { type Assessment, assessWith } from '../assess.js';
 import type { RunChecksOptions } from '../run-checks-options.js';
 

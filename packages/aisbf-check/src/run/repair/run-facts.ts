@@ -1,5 +1,4 @@
 import { compact, uniq, uniqBy } from 'es-toolkit';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
@@ -8,6 +7,7 @@ import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Assessment } from '../../report/assessment.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { failsRun } from '../../verdict/exit-code.js';
 import { casesThatShow, isLeftOpen, testNameOf } from '../tested-again.js';
 import { type Components, componentsOf } from './components.js';
 import { type DisputedValue, majorityValuesOf, oddValuesOf } from './disputed-values.js';

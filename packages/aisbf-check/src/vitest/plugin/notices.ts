@@ -1,7 +1,6 @@
 // Vitest's default reporter lists no passed or skipped test, so the plugin prints these lines before the results.
 
 import { countBy } from 'es-toolkit';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { displayPath } from '../../model/paths.js';
 import { plural } from '../../model/plural.js';
 import type { Severity } from '../../model/test-case.js';
@@ -13,6 +12,7 @@ import { declaredTestsText } from '../../report/headline.js';
 import { notTestedSentences } from '../../report/not-tested.js';
 import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { failsRun } from '../../verdict/exit-code.js';
 import type { FindingTest } from '../test-outcome.js';
 import type { FileSelection, RunJob } from './protocol.js';
 import { commandForFile } from './red-run.js';

@@ -1,7 +1,6 @@
 import { isAbsolute, join, relative } from 'node:path';
 import { fileForCommands } from '../../cluster-file/find-cluster-file.js';
 import { cooldownWarningOf } from '../../diagnose/phrases/safe-commands.js';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { withForwardSlashes } from '../../model/paths.js';
@@ -18,6 +17,7 @@ import { findingHeadline, reproduceRunCommand } from '../../report/finding-text.
 import { foldFindings, restatesFailure } from '../../report/folded-findings.js';
 import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { failsRun } from '../../verdict/exit-code.js';
 import type { CaseOutcomes } from '../case-outcomes.js';
 import type { RunJob } from './protocol.js';
 

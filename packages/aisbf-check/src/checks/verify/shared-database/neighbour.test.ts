@@ -9,9 +9,9 @@ import { contextOf, rerun } from '../../../../testing/stored/rerun.js';
 import { neighbourLookup, neighbourPage, neighbourRows, neighbourServesPage } from '../../../../testing/stored/scenarios/neighbour-log.js';
 import { returning } from '../../../../testing/stored/store-responses.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
-import { settle } from '../../../diagnose/policy/settle.js';
 import { PROBE_REVISION } from '../../../engine/recorded-choices.js';
 import { coverageOf } from '../../../report/coverage.js';
+import { settle } from '../../../verdict/settle.js';
 import { sharedDatabase } from './check.js';
 
 const checks = [sharedDatabase];

@@ -1,10 +1,10 @@
-import { dataString, providersOf } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { Finding, Suspect } from '../../model/finding.js';
-import { specNameOf } from '../../specs/short-forms.js';
-import { specOf } from '../../specs/spec-of.js';
-import { passedOnOtherTarget } from '../claims/declared-routes.js';
-import { isAbout } from './waivers.js';
+import { passedOnOtherTarget } from '../diagnose/claims/declared-routes.js';
+import { isAbout } from '../diagnose/policy/waivers.js';
+import { dataString, providersOf } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import type { Finding, Suspect } from '../model/finding.js';
+import { specNameOf } from '../specs/short-forms.js';
+import { specOf } from '../specs/spec-of.js';
 
 /** A store or a setting is shared by all tests. A test through the balancer may reach any node. */
 function involves(judged: JudgedCase, { factor, level }: Suspect): boolean {

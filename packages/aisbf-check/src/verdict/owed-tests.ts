@@ -1,10 +1,10 @@
-import { dataString } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decodePermissionSets } from '../../model/permission-sets.js';
-import type { Severity } from '../../model/test-case.js';
-import { predatesRevision } from '../../record/probe-revision.js';
-import { declaredSpecNameOf } from '../../specs/short-forms.js';
-import { specOfCase } from '../facts/spec-cases.js';
+import { specOfCase } from '../diagnose/facts/spec-cases.js';
+import { dataString } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { decodePermissionSets } from '../model/permission-sets.js';
+import type { Severity } from '../model/test-case.js';
+import { predatesRevision } from '../record/probe-revision.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
 
 export const lacksPermission = (testCase: JudgedCase): boolean =>
   testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';

@@ -1,7 +1,7 @@
-import { hostOf, minimumOf } from '../../cluster-file/dns-names.js';
-import { isFailedCase } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
-import type { CaseId } from '../../model/case-id.js';
+import { hostOf, minimumOf } from '../cluster-file/dns-names.js';
+import { isFailedCase } from '../judge/result-queries.js';
+import type { RunView } from '../judge/run-view.js';
+import type { CaseId } from '../model/case-id.js';
 
 /** The nodes that left or joined a DNS name during the run. */
 export interface NodeChange {

@@ -1,5 +1,5 @@
-import type { Finding } from '../../model/finding.js';
-import type { Severity } from '../../model/test-case.js';
+import type { Finding } from '../model/finding.js';
+import type { Severity } from '../model/test-case.js';
 
 /** True if a finding makes the exit code 1. */
 export const failsRun = ({ waived, severity }: Finding, failOn: Severity = 'error'): boolean =>

@@ -1,15 +1,15 @@
-import { needsSpecRoute } from '../../checks/spec-route-cases.js';
-import type { Check, CheckContext } from '../../engine/check.js';
-import { isEffectAllowed } from '../../engine/nodes.js';
-import { isSkippedForMissingSetting } from '../../engine/results.js';
-import { casesOfCheck, dataString, hasCode } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { SPECS_CHECK } from '../../model/spec.js';
-import type { Severity } from '../../model/test-case.js';
-import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../../record/gaps.js';
-import { declaredSpecNameOf } from '../../specs/short-forms.js';
-import { testsDeclaredRoute } from '../claims/declared-routes.js';
-import { specOfCase } from '../facts/spec-cases.js';
+import { needsSpecRoute } from '../checks/spec-route-cases.js';
+import { testsDeclaredRoute } from '../diagnose/claims/declared-routes.js';
+import { specOfCase } from '../diagnose/facts/spec-cases.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import { isEffectAllowed } from '../engine/nodes.js';
+import { isSkippedForMissingSetting } from '../engine/results.js';
+import { casesOfCheck, dataString, hasCode } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { SPECS_CHECK } from '../model/spec.js';
+import type { Severity } from '../model/test-case.js';
+import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../record/gaps.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
 
 /** True if a check can pass with the side effects that the cluster file allows. `needs` lists alternative sets of side effects. */
 export const canPass = (check: Check, ctx: CheckContext): boolean =>

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { caseWith, findingWith, SPEC_ON_N1, suspect, viewWith, WAIVED } from '../../../testing/specs/policy-view.js';
-import { healthy } from '../../../testing/stored/records.js';
-import { allChecks } from '../../checks/registry.js';
-import type { Cluster } from '../../cluster-file/cluster.js';
-import type { JudgedCase } from '../../judge/run-view.js';
-import type { Finding } from '../../model/finding.js';
-import type { Spec } from '../../model/spec.js';
-import type { Standing } from '../../model/standing.js';
-import { inconclusiveChecksOf } from '../../report/inconclusive.js';
+import { caseWith, findingWith, SPEC_ON_N1, suspect, viewWith, WAIVED } from '../../testing/specs/policy-view.js';
+import { healthy } from '../../testing/stored/records.js';
+import { allChecks } from '../checks/registry.js';
+import type { Cluster } from '../cluster-file/cluster.js';
+import type { JudgedCase } from '../judge/run-view.js';
+import type { Finding } from '../model/finding.js';
+import type { Spec } from '../model/spec.js';
+import type { Standing } from '../model/standing.js';
+import { inconclusiveChecksOf } from '../report/inconclusive.js';
 import { type SettleOptions, settle } from './settle.js';
 
 const DECLARED: Partial<Cluster> = {

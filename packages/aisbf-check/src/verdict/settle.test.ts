@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { aCheck } from '../../../testing/report/a-view.js';
-import { checksNamed } from '../../../testing/stored/checks-named.js';
-import { diagnosed, diagnosedRerun } from '../../../testing/stored/diagnosed.js';
-import { at, failing, inconclusive, skipped, withCluster } from '../../../testing/stored/given-results.js';
-import { namedIn } from '../../../testing/stored/random-names.js';
-import { healthy, stored } from '../../../testing/stored/records.js';
-import { type Given, withResults } from '../../../testing/stored/with-results.js';
-import type { Cluster } from '../../cluster-file/cluster.js';
-import type { RunView } from '../../judge/run-view.js';
-import type { RunRecord } from '../../record/events.js';
-import { diagnoseFully } from '../diagnose.js';
+import { aCheck } from '../../testing/report/a-view.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { at, failing, inconclusive, skipped, withCluster } from '../../testing/stored/given-results.js';
+import { namedIn } from '../../testing/stored/random-names.js';
+import { healthy, stored } from '../../testing/stored/records.js';
+import { type Given, withResults } from '../../testing/stored/with-results.js';
+import type { Cluster } from '../cluster-file/cluster.js';
+import { diagnoseFully } from '../diagnose/diagnose.js';
+import type { RunView } from '../judge/run-view.js';
+import type { RunRecord } from '../record/events.js';
 import { unmetChecks } from './required-checks.js';
 import { type SettleOptions, settle } from './settle.js';
 
