@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { didYouMean } from './did-you-mean.js';
+import { didYouMean } from '../model/did-you-mean.js';
 import { missingValueError, type ValidationError } from './zod-problems.js';
 
 // Validates the rules of a cluster file that span several keys. These cross-checks also run on a file that has other mistakes, so the

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { didYouMean } from './did-you-mean.js';
+import { didYouMean } from '../model/did-you-mean.js';
 import type { Path } from './yaml-source.js';
 
 /** A validation error that is located by its path in the file, and has no line and column yet. */

@@ -1,5 +1,5 @@
 import { once } from 'es-toolkit';
-import { didYouMean } from '../cluster-file/did-you-mean.js';
+import { didYouMean } from '../model/did-you-mean.js';
 
 // These are the paths of 0.99.82 to 0.99.92. `*` stands for one segment, and `**` for the rest. `lookUpPath` omits the dashboard, because it
 // reports a missing path itself. So is `POST /api/PROVIDER`, which would match every misspelt path below `/api`.

@@ -1,5 +1,5 @@
 import { compile, TreeInterpreter } from '@jmespath-community/jmespath';
-import { didYouMean, isTypoOf } from '../cluster-file/did-you-mean.js';
+import { didYouMean, isTypoOf } from '../model/did-you-mean.js';
 import { isJsonObject } from '../model/json-value.js';
 import type { PlainJson } from './json.js';
 

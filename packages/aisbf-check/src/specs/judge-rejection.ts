@@ -1,6 +1,5 @@
 import { isEqual } from 'es-toolkit';
 import { z } from 'zod';
-import { didYouMean, isTypoOf } from '../cluster-file/did-you-mean.js';
 import type { ModelRef } from '../contracts/contract.js';
 import type { ExchangeWithResponse } from '../contracts/exchange.js';
 import { rootSchema } from '../contracts/schemas.js';
@@ -9,6 +8,7 @@ import { nodeEndpoint } from '../engine/endpoint.js';
 import { attempt, type Judging } from '../engine/judging.js';
 import { identityOf, probedNodes, routesExpectedToSucceed } from '../engine/nodes.js';
 import { specCalls } from '../engine/spec-calls.js';
+import { didYouMean, isTypoOf } from '../model/did-you-mean.js';
 import { memoizePerObject } from '../model/once.js';
 import type { Assertion, SourceLocation, SpecStep } from '../model/spec.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';

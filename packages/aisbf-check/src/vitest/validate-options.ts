@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { didYouMean } from '../cluster-file/did-you-mean.js';
+import { didYouMean } from '../model/did-you-mean.js';
 
 export interface OptionRule {
   readonly accepts: (value: unknown) => boolean;

@@ -1,8 +1,8 @@
 import { resolve, sep } from 'node:path';
 import { uniq } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { Check } from '../../engine/check.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { selectionOf } from '../../run/run-checks.js';
 import { idsOf, possibleContracts, type Selected } from '../../run/selected.js';

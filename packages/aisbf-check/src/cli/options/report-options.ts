@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { type ReportFormat, reportFormats } from '../../report/registry.js';
 import { isUrlDestination } from '../output/report-address.js';
 

@@ -2,7 +2,7 @@ import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import type { Allowance } from '../../model/effect.js';
 import { RECORDS_FOLDER, recordFileName } from '../../record/file-name.js';
 import { messageOf } from '../../record/record-error.js';

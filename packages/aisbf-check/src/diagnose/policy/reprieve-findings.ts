@@ -1,5 +1,5 @@
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import type { Finding } from '../../model/finding.js';
 import { describeFinding } from '../claims/describe-finding.js';
 import type { NamedFinding } from '../claims/named-finding.js';

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { lookUpPath } from '../../contracts/released-paths.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { type Evaluation, MET, metWithWarning, mismatch } from './mismatch.js';
 
 function doubtAboutUser(path: string, { identities }: Cluster): string | undefined {

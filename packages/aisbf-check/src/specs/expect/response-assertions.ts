@@ -1,10 +1,10 @@
 import { isString } from 'es-toolkit';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { decodedBodies } from '../../contracts/body-texts.js';
 import { jsonIn } from '../../contracts/captured-value.js';
 import type { Contract } from '../../contracts/contract.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
 import { toJson } from '../../engine/json.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import type { HttpResponse, Response } from '../../model/observation.js';
 import type { ExpectedOf, Matcher } from '../../model/spec.js';
 import { selectionName } from '../../model/spec.js';

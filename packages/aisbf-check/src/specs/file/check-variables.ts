@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
 import { RUN_VARIABLES, variablesIn } from './variables.js';

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { NOBODY, type SpecTargets, type StepTargets } from '../../model/spec.js';
 import type { Field } from './field.js';
 

@@ -1,4 +1,4 @@
-import { isTypoOf } from '../../cluster-file/did-you-mean.js';
+import { isTypoOf } from '../../model/did-you-mean.js';
 import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import { unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 

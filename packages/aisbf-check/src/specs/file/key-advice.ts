@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { isTypoOf } from '../../cluster-file/did-you-mean.js';
+import { isTypoOf } from '../../model/did-you-mean.js';
 import { chatSchema, conditionsSchema, defaultsSchema, expectSchema, specSchema, stepSchema } from './spec-schema.js';
 
 // People guess keys from other test tools. No edit distance leads from those to ours.

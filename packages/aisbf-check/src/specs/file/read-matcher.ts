@@ -1,8 +1,8 @@
 import { compile } from '@jmespath-community/jmespath';
 import { omitBy, pickBy } from 'es-toolkit';
 import { z } from 'zod';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { patternSource } from '../../contracts/user-pattern.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { isMap } from '../../model/json-value.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { z } from 'zod';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/value-schemas.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { TRANSPORT_HEADERS } from '../../model/header-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { CREDENTIAL_HEADERS, type HttpMethod, type MultipartField, type RequestAction, type RequestBody } from '../../model/spec.js';

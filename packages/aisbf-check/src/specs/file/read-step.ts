@@ -1,5 +1,5 @@
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/value-schemas.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Action, Capture, SpecStep } from '../../model/spec.js';
 import { warnOfChangedNumbers, warnOfCutTexts } from './as-typed.js';

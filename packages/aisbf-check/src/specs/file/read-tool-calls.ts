@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import type { Assertion, ChatAction, ExpectedCall } from '../../model/spec.js';
 import { offeredTools } from '../expect/tool-calls.js';
 import type { Field } from './field.js';

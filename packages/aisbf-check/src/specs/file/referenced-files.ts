@@ -1,9 +1,9 @@
 import { dirname, posix, resolve } from 'node:path';
 import { z } from 'zod';
 import { decodeText, isMisread, NOT_TEXT } from '../../cluster-file/decode-text.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { readAttachmentBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
+import { didYouMean } from '../../model/did-you-mean.js';
 import type { JsonSchema } from '../../model/spec.js';
 import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
