@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { stageOf } from '../../packages/aisbf-check/src/checks/stages.js';
+import { stageOf } from '../../packages/aisbf-check/src/checks/catalogue.js';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { isInQuickRun } from '../../packages/aisbf-check/src/runner/plan.js';

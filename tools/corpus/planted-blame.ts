@@ -1,10 +1,11 @@
 import type { Suspect } from 'aisbf-check';
 import type { RunView } from 'aisbf-check/runs';
+import { uniq } from 'es-toolkit';
 import { levelsOf } from '../../packages/aisbf-check/src/diagnose/facts/factors.js';
 import { suspectsOf } from '../../packages/aisbf-check/src/diagnose/resolve/claim-helpers.js';
 import { isRefuted } from '../../packages/aisbf-check/src/diagnose/resolve/verify.js';
 import type { Claim } from '../../packages/aisbf-check/src/diagnose/rule.js';
-import { dataString, isConclusive, unique } from '../../packages/aisbf-check/src/judge/result-queries.js';
+import { dataString, isConclusive } from '../../packages/aisbf-check/src/judge/result-queries.js';
 
 export const PLANTED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const;
 
@@ -16,7 +17,7 @@ function innocentOf(view: RunView, claims: readonly Claim[], factor: Kind): Susp
     ...claims.flatMap(({ finding }) => [...finding.culprits, ...finding.rivals.flat()]).map(({ level }) => level),
     ...view.cases.map((testCase) => dataString(testCase, 'faultyNode')),
   ];
-  const tested = unique(view.cases.filter(isConclusive).flatMap((testCase) => levelsOf(testCase, factor)));
+  const tested = uniq(view.cases.filter(isConclusive).flatMap((testCase) => levelsOf(testCase, factor)));
   const level = tested.find((name) => !suspected.includes(name) && (factor !== 'entry' || name === 'balancer'));
   return level === undefined || tested.length < 2 ? undefined : { factor, level };
 }

@@ -1,6 +1,6 @@
 import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
 import { fail, pass } from '../../../packages/aisbf-check/src/engine/results.js';
-import { groupedBy } from '../../../packages/aisbf-check/src/judge/result-queries.js';
+import { mapByKnownKey } from '../../../packages/aisbf-check/src/judge/result-queries.js';
 import type { JudgedCase } from '../../../packages/aisbf-check/src/judge/run-view.js';
 import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
 import type { Suspect } from '../../../packages/aisbf-check/src/model/finding.js';
@@ -28,7 +28,7 @@ export function testCaseOf(
 
 /** Equal requests are attempts of one test case, as in a run. */
 export function testCasesOf(outcomes: readonly Outcome[]): readonly JudgedCase[] {
-  const equal = groupedBy(outcomes, ({ node, identity, route, entry }) => `${node} ${identity} ${route} ${entry}`);
+  const equal = mapByKnownKey(outcomes, ({ node, identity, route, entry }) => `${node} ${identity} ${route} ${entry}`);
   return [...equal.values()].flatMap((all) =>
     all[0] === undefined ? [] : testCaseOf(all[0], all.filter(({ failed }) => failed).length, all.length),
   );

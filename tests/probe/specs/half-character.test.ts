@@ -1,4 +1,6 @@
+import { pick } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
+import { answered, chatRequest, defineCheck, globalIdentities, pass, toNode } from '../../../packages/aisbf-check/src/checks/toolkit.js';
 import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import { type Respond, runSpecs } from './scripted-cluster.js';
@@ -60,6 +62,28 @@ describe('a chat with half a character', () => {
 
   test('in an unknown field of a message is not sent to a type of provider that gets whole messages', async () => {
     expect(await run({ chat: says('Hi', { reasoning_content: CUT }) }, {}, 'qwen')).toMatchObject({ wasSent: false });
+  });
+
+  test("in an unknown field is not sent by a team's own check, which has not read the types of the providers", async () => {
+    const check = defineCheck({
+      ...pick(routeMatrix, ['title', 'layer', 'severity', 'version', 'needs']),
+      id: 'ours',
+      notApplicable: () => undefined,
+      cells: ({ cluster }) => cluster.nodes.slice(0, 1).map(({ id }) => ({ check: 'ours', node: id })),
+      worstCase: () => ({ requests: 1, completions: 1 }),
+      *judge({ node = '' }, ctx) {
+        const [identity = expect.unreachable()] = globalIdentities(ctx.cluster);
+        const model = ctx.contract.parseModel('east/big') ?? expect.unreachable();
+        const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: ['east'] }) ?? expect.unreachable();
+        yield* answered({ ...chat, body: says('Hi', { reasoning_content: CUT }) });
+        return pass('it was sent', [chat.key]);
+      },
+    });
+    const { wasSent, view } = await run({ chat: says('Hi') }, { checks: [check] }, 'qwen');
+    expect({ wasSent, results: view.cases.map(({ result }) => result.reason) }).toEqual({
+      wasSent: false,
+      results: [expect.stringContaining('half a character')],
+    });
   });
 
   test('is sent with harm', async () => {

@@ -3,7 +3,7 @@ import { httpExchanges } from '../contracts/exchange.js';
 import { responseView } from '../contracts/http-response.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
-import type { Observation, Row } from '../model/observation.js';
+import type { Observation } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { BALANCER, MYSQL, nodeComponent, REDIS } from './topic.js';
@@ -47,15 +47,4 @@ export function listingsOf(view: RunView, id: EndpointId): readonly { readonly c
     const { json } = responseView(http);
     return schema.safeParse(json).success ? { component: nodeComponent(request.to.id), json } : [];
   });
-}
-
-export const rowsOf = (probe: Observation | undefined): readonly Row[] | undefined =>
-  probe?.outcome.kind === 'answered' && probe.outcome.answer.kind === 'sql' ? probe.outcome.answer.rows : undefined;
-
-/** Returns the rows of an inventory query, such as that for users. Returns undefined if it was not run, or if it reached its LIMIT. */
-export function inventoryRowsOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
-  const sql = ctx.contract.inventoryQueries.find((query) => query.id === id)?.sql;
-  const rows = rowsOf(record.observations.find(({ question }) => question.kind === 'sql' && question.sql === sql));
-  const mayBeTruncated = sql?.endsWith(`LIMIT ${rows?.length}`);
-  return mayBeTruncated ? undefined : rows;
 }

@@ -1,6 +1,12 @@
 import type { CheckCatalogue } from '../engine/catalogue.js';
-import { allChecks } from './registry.js';
-import { stageOf } from './stages.js';
-import { usualCostOf } from './usual-cost.js';
+import type { StageOf } from '../engine/check.js';
+import { allChecks, checkById } from './registry.js';
 
-export const checkCatalogue: CheckCatalogue = { builtInChecks: allChecks, stageOf, usualCostOf };
+/** A user's own checks belong to `verify`. */
+export const stageOf: StageOf = (testCase) => checkById(testCase.check)?.stage?.(testCase) ?? 'verify';
+
+export const checkCatalogue: CheckCatalogue = {
+  builtInChecks: allChecks,
+  stageOf,
+  usualCostOf: (testCase, ctx) => checkById(testCase.check)?.usualCost?.(testCase, ctx),
+};

@@ -9,8 +9,8 @@ import { rerun } from '../../testing/stored/rerun.js';
 import { caseId } from '../model/case-id.js';
 import { checkPages } from '../model/package-info.js';
 import type { ProbeRequest } from '../model/probe-request.js';
+import { stageOf } from './catalogue.js';
 import { allChecks, checkById } from './registry.js';
-import { stageOf } from './stages.js';
 
 const page = (id: string): string => checkPages().get(id) ?? '';
 

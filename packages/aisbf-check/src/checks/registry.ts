@@ -75,4 +75,6 @@ type KindOf<C> = C extends Check<infer K> ? K : never;
 /** The union of the result codes and data of all built-in checks. */
 export type BuiltInKind = KindOf<(typeof builtIn)[number]>;
 
-export const checkById = (id: string): Check | undefined => allChecks.find((check) => check.id === id);
+const checksById = new Map(allChecks.map((check) => [check.id, check]));
+
+export const checkById = (id: string): Check | undefined => checksById.get(id);

@@ -1,5 +1,5 @@
-import { omit, sortBy } from 'es-toolkit';
-import { groupedBy, unique } from '../judge/result-queries.js';
+import { omit, sortBy, uniq } from 'es-toolkit';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { ComparedResponse, Difference } from './difference.js';
 import { outlineRequest } from './outline-request.js';
 import { type RequestGroup, type Variant, withOnlySamples } from './request-groups.js';
@@ -21,12 +21,12 @@ export function describeGroup(group: RequestGroup, order: ReadonlyMap<string, nu
   const positionOf = (name: string): number => order.get(name) ?? order.size;
   const byPosition = (a: string, b: string): number => positionOf(a) - positionOf(b) || a.localeCompare(b, 'en');
   const allSamples = variants.flatMap(({ samples }) => samples);
-  const sentTo = groupedBy(allSamples, ({ target }) => target);
+  const sentTo = mapByKnownKey(allSamples, ({ target }) => target);
   const describe = ({ response, samples, isExpected }: Variant): ComparedResponse => {
-    const byTarget = groupedBy(samples, ({ target }) => target);
+    const byTarget = mapByKnownKey(samples, ({ target }) => target);
     const targets = [...byTarget.keys()].toSorted(byPosition).map((name) => {
       const ofTarget = byTarget.get(name) ?? [];
-      const via = unique(ofTarget.flatMap((sample) => sample.via ?? [])).toSorted(byPosition);
+      const via = uniq(ofTarget.flatMap((sample) => sample.via ?? [])).toSorted(byPosition);
       return { name, count: ofTarget.length, of: sentTo.get(name)?.length ?? 0, ...(via.length > 0 && { via }) };
     });
     return { targets, ...(isExpected ? omit(response, ['error']) : response), isExpected };

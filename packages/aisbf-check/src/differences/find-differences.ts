@@ -1,5 +1,5 @@
-import { countBy, minBy, partition, sortBy } from 'es-toolkit';
-import { providersOf, unique } from '../judge/result-queries.js';
+import { countBy, minBy, partition, sortBy, uniq } from 'es-toolkit';
+import { providersOf } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import { describeGroup } from './describe-group.js';
@@ -82,7 +82,7 @@ function candidatesFor({ tests, otherProviders = [] }: Failure, groups: readonly
 }
 
 const sightingsOf = (variants: readonly Variant[]): readonly string[] =>
-  unique(variants.flatMap(({ signature, samples }) => samples.map(({ target }) => `${target} ${signature}`)));
+  uniq(variants.flatMap(({ signature, samples }) => samples.map(({ target }) => `${target} ${signature}`)));
 
 /** Which node the balancer chose is chance, and must not decide what a report shows. */
 const sightingsOnNodes = (variants: readonly Variant[]): readonly string[] =>

@@ -1,5 +1,5 @@
 import { maxBy, partition, pick } from 'es-toolkit';
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { ResponseOutline } from './difference.js';
 import { equalityKeyOf } from './outline-request.js';
@@ -82,7 +82,7 @@ function variantsOf(samples: readonly Sample[], isIntended: (sample: Sample) => 
     const details = isError(response) ? [] : telling.filter(({ detail, values }) => values.has(response[detail]));
     return JSON.stringify([outcomeOf(sample), details.map(({ detail }) => [detail, response[detail]])]);
   };
-  const bySignature = groupedBy(samples, signatureOf);
+  const bySignature = mapByKnownKey(samples, signatureOf);
   // If no test and no success shows the right response, the most frequent of the intended errors does.
   const hasReference = successes.length > 0 || samples.some(({ isAccepted }) => isAccepted);
   const intended = [...bySignature.values()].filter((equal) => !hasReference && equal.every(isIntended));
@@ -103,7 +103,7 @@ export function groupsWithDifferences(samples: readonly Sample[], entryHeaders: 
   const refusalKeyOf = (sample: Sample): string => JSON.stringify([sample.request.bearer, outcomeOf(sample)]);
   const failures = new Set(samples.filter(({ isFailure, mayBeIntendedError }) => isFailure && !mayBeIntendedError).map(refusalKeyOf));
   const isIntended = (sample: Sample): boolean => sample.mayBeIntendedError && !failures.has(refusalKeyOf(sample));
-  return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec, entryHeaders))].flatMap(([key, equal]) => {
+  return [...mapByKnownKey(samples, ({ request, spec }) => equalityKeyOf(request, spec, entryHeaders))].flatMap(([key, equal]) => {
     const [first] = equal;
     const variants = variantsOf(equal, isIntended);
     const [controls, unexpected] = partition(variants, ({ isExpected }) => isExpected);

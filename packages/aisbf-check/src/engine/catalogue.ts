@@ -1,10 +1,5 @@
 import type { TestCase } from '../model/test-case.js';
-import type { Check, CheckContext, CostPart } from './check.js';
-
-/** `verify` asks whether the applications work, `audit` whether anything is open or leaks, and `watch` whether it stays so. */
-export type Stage = 'verify' | 'audit' | 'watch';
-
-export type StageOf = (testCase: TestCase) => Stage;
+import type { Check, CheckContext, CostPart, StageOf } from './check.js';
 
 /** What the runner needs to know about the built-in checks. Its caller passes this in, so that the runner imports none of them. */
 export interface CheckCatalogue {

@@ -1,4 +1,4 @@
-import { partition } from 'es-toolkit';
+import { partition, uniq } from 'es-toolkit';
 import type { Check, CheckContext } from '../engine/check.js';
 import { replay } from '../engine/check-driver.js';
 import { contextForRepetition, isRepeat, judgeAgain } from '../engine/judge-again.js';
@@ -8,7 +8,7 @@ import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
-import { dataStrings, unique } from './result-queries.js';
+import { dataStrings } from './result-queries.js';
 import type { JudgedCase } from './run-view.js';
 
 const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
@@ -45,7 +45,7 @@ export function repeatsOf(
 function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]): TestResult['data'] {
   if (rounds.length === 0) return {};
   const membersIn = (list: 'passingMembers' | 'failingMembers') =>
-    unique(rounds.flatMap((result) => dataStrings({ ...testCase, result }, list)));
+    uniq(rounds.flatMap((result) => dataStrings({ ...testCase, result }, list)));
   const [passingMembers, failingMembers] = [membersIn('passingMembers'), membersIn('failingMembers')];
   return {
     memberErrors: rounds[0]?.data['memberErrors'] ?? {},

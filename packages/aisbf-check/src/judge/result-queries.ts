@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import type { BuiltInKind } from '../checks/registry.js';
 import type { Identity } from '../cluster-file/cluster.js';
 import type { CaseId } from '../model/case-id.js';
@@ -97,8 +98,8 @@ export const isNodesOwnError = (testCase: JudgedCase): boolean =>
   testCase.basis?.status === 500 &&
   ['node', 'store', 'unknown'].includes(testCase.basis.author);
 
-/** Items without a key are omitted. */
-export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
+/** Groups items like `groupBy`, but into a map, and without those whose key is undefined. */
+export function mapByKnownKey<T>(items: readonly T[], keyOf: (item: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {
     const key = keyOf(item);
@@ -111,9 +112,9 @@ export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | u
 }
 
 // The diagnosis queries every node and every check in turn, so these indexes avoid repeated scans of all test cases.
-const byCheck = memoizePerObject((view: RunView) => groupedBy(view.cases, ({ test }) => test.check));
+const byCheck = memoizePerObject((view: RunView) => mapByKnownKey(view.cases, ({ test }) => test.check));
 const byProbedNode = memoizePerObject((view: RunView) =>
-  groupedBy(view.cases, ({ test }) => (test.entry === 'balancer' ? undefined : test.node)),
+  mapByKnownKey(view.cases, ({ test }) => (test.entry === 'balancer' ? undefined : test.node)),
 );
 
 const indexById = memoizePerObject((view: RunView) => new Map(view.cases.map(({ id }, index) => [id, index])));
@@ -173,12 +174,12 @@ function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase
 
 export const directChats = memoizePerObject((view: RunView) => chats(view, 'direct'));
 
-const directChatsByNode = memoizePerObject((view: RunView) => groupedBy(directChats(view), ({ test }) => test.node));
+const directChatsByNode = memoizePerObject((view: RunView) => mapByKnownKey(directChats(view), ({ test }) => test.node));
 
 export const directChatsOn = (view: RunView, node: string): readonly JudgedCase[] => directChatsByNode(view).get(node) ?? [];
 
 const identityAndRouteKey = ({ test: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
-const directChatsByIdentityAndRoute = memoizePerObject((view: RunView) => groupedBy(directChats(view), identityAndRouteKey));
+const directChatsByIdentityAndRoute = memoizePerObject((view: RunView) => mapByKnownKey(directChats(view), identityAndRouteKey));
 
 export const balancerChats = memoizePerObject((view: RunView) => chats(view, 'balancer'));
 
@@ -213,11 +214,9 @@ export const providersOf = (testCase: JudgedCase): readonly string[] => {
   const candidates = testCase.factors.candidates ?? dataStrings(testCase, 'candidates');
   if (candidates.length > 0) return candidates;
   const served = dataString(testCase, 'servedProvider');
-  return unique([
+  return uniq([
     ...(served === undefined ? [] : [served]),
     ...dataStrings(testCase, 'failedProviders'),
     ...dataStrings(testCase, 'skippedProviders'),
   ]);
 };
-
-export const unique = <T>(values: Iterable<T>): readonly T[] => [...new Set(values)];

@@ -21,3 +21,6 @@ export interface ObserverHealth {
   /** The periods in which this process was too slow for reliable timings, as start and end in milliseconds since the run began. */
   readonly starved: readonly (readonly [fromMs: number, toMs: number])[];
 }
+
+/** An event loop delay of this length makes a prompt response look late, and an open connection look lost. `starved` holds no shorter pause. */
+export const STARVED_LOOP_DELAY_MS = 500;

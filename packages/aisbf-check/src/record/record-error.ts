@@ -2,6 +2,3 @@
 export class RecordError extends Error {
   override readonly name = 'RecordError';
 }
-
-/** Returns the message of a thrown value, which need not be an `Error`. */
-export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));

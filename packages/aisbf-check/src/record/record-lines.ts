@@ -2,8 +2,8 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
 import { strictDecoderFor } from '../cluster-file/decode-text.js';
-import { isError } from '../model/is-error.js';
-import { messageOf, RecordError } from './record-error.js';
+import { isError, messageOf } from '../model/is-error.js';
+import { RecordError } from './record-error.js';
 import { checkBytes, checkLines, checkValueLength, RecordTooLarge } from './record-limits.js';
 
 const GZIP_SIGNATURE = '1f8b';

@@ -1,8 +1,9 @@
+import { uniq } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { isAuthenticationOff } from '../engine/choices.js';
 import { DECLARATIONS, type DeclarationName } from '../engine/declare.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
-import { dataString, groupedBy, unique } from '../judge/result-queries.js';
+import { dataString, mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { decodePermissionSets } from '../model/permission-sets.js';
@@ -73,7 +74,10 @@ function permissionNeeded(skipped: JudgedCase, { ctx, responses, checks }: RunVi
  * comes first.
  */
 export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
-  const skippedByReason = groupedBy(view.cases.filter(lacksSettingOrPermission), ({ test, result }) => `${test.check} ${result.reason}`);
+  const skippedByReason = mapByKnownKey(
+    view.cases.filter(lacksSettingOrPermission),
+    ({ test, result }) => `${test.check} ${result.reason}`,
+  );
   const oneCasePerReason = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
   const needs = [
     ...(view.record.planned?.notApplicable ?? []).flatMap((entry) => settingNeeded(entry.check, settingMissingForCheck(entry), view)),
@@ -85,10 +89,10 @@ export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
   ];
   // A setting has an example line, and a permission has none.
   const permissionsFirst = (a: Addition, b: Addition): number => Number(a.example !== undefined) - Number(b.example !== undefined);
-  return [...groupedBy(needs, ({ label }) => label)]
+  return [...mapByKnownKey(needs, ({ label }) => label)]
     .map(([label, group]): Addition => {
       const { example, permission } = group[0] ?? {};
-      return { label, ...omitUndefined({ example, permission }), checks: unique(group.map(({ check }) => check)) };
+      return { label, ...omitUndefined({ example, permission }), checks: uniq(group.map(({ check }) => check)) };
     })
     .sort((a, b) => permissionsFirst(a, b) || b.checks.length - a.checks.length);
 }

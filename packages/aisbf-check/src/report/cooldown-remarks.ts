@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import { interpretResponse } from '../contracts/reading.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
@@ -5,7 +6,6 @@ import { EXPLAIN_ENABLING } from '../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
 import { globalIdentities } from '../engine/nodes.js';
-import { unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { isTimeout } from '../model/lost-connection.js';
@@ -16,7 +16,7 @@ function remarkOnOwnCooldowns(view: RunView): readonly string[] {
   const cooldowns = ownCooldownsOf(view);
   if (cooldowns.length === 0) return [];
   const providers = joinAllNames(cooldowns.map(({ provider }) => provider));
-  const nodes = joinAllNames(unique(cooldowns.map(({ node }) => node ?? 'the balancer')));
+  const nodes = joinAllNames(uniq(cooldowns.map(({ node }) => node ?? 'the balancer')));
   const end = new Date(Date.parse(view.record.started.at) + Math.max(...cooldowns.map(({ endMs }) => endMs)));
   const assumption = cooldowns.every(({ isEndStated }) => isEndStated) ? '' : `, if default_error_cooldown is ${DEFAULT_COOLDOWN_SECONDS}`;
   return [
@@ -45,7 +45,7 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
     const kind = ctx.contract.parseModel(route)?.kind;
     return kind === 'rotation' || kind === 'autoselect' ? [route] : [];
   });
-  const [route, ...others] = unique(routes).toSorted();
+  const [route, ...others] = uniq(routes).toSorted();
   if (route === undefined) return [];
   const names = others.length === 0 ? route : `${route} and ${plural(others.length, 'other route')}`;
   const why = globalIdentities(ctx.cluster).length === 0 ? 'add a global token' : 'a node did not list the members';

@@ -1,4 +1,4 @@
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { plural } from '../model/plural.js';
 import { repeatCommand } from './repeat.js';
@@ -20,7 +20,7 @@ export interface CaseGroup {
 }
 
 export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
-  const groups = groupedBy(cases, ({ id, test, result }) => {
+  const groups = mapByKnownKey(cases, ({ id, test, result }) => {
     if (all) return id;
     return JSON.stringify([test.check, test.node, test.entry, test.vantage, result.status, result.code]);
   });

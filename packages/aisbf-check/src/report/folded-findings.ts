@@ -1,6 +1,6 @@
 import { sortBy } from 'es-toolkit';
 import { withoutCooldownWarning } from '../diagnose/phrases/safe-commands.js';
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { alikeFailures } from './specs/alike-failures.js';
@@ -22,12 +22,12 @@ export const causesFirst = (findings: readonly Finding[]): readonly Finding[] =>
 /** Makes one finding of those whose specs fail alike and get the same advice. */
 export function foldFindings(findings: readonly Finding[], view: RunView): readonly FoldedFinding[] {
   const kinds = alikeFailures(view).flatMap(({ failures }, kind) => failures.map(({ spec }) => ({ name: spec.name, kind })));
-  const kindsBySpec = groupedBy(kinds, ({ name }) => name);
+  const kindsBySpec = mapByKnownKey(kinds, ({ name }) => name);
   const foldKeyOf = (finding: Finding): string => {
     const { id, severity, waived, title, culprits, specs } = finding;
     const specKinds = specs?.flatMap((name) => kindsBySpec.get(name)?.map(({ kind }) => kind));
     return JSON.stringify([id, severity, waived, adviceOf(finding, view), restatesFailure(finding) ? specKinds : [title, culprits]]);
   };
-  const groups = [...groupedBy(causesFirst(findings), foldKeyOf).values()];
+  const groups = [...mapByKnownKey(causesFirst(findings), foldKeyOf).values()];
   return groups.flatMap(([first, ...others]) => (first === undefined ? [] : { ...first, foldedCount: others.length }));
 }

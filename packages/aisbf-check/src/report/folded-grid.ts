@@ -1,4 +1,5 @@
-import { groupedBy, isFailedCase, unique } from '../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { isFailedCase, mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { plural } from '../model/plural.js';
 import { lacksSettingOrPermission } from './additions.js';
@@ -12,7 +13,7 @@ function worstNames(
   nameOf: (testCase: JudgedCase) => string | undefined,
   max: number,
 ): readonly string[] {
-  return [...groupedBy(testCases.filter(isFailedOrInconclusive), nameOf)]
+  return [...mapByKnownKey(testCases.filter(isFailedOrInconclusive), nameOf)]
     .map(([name, cases]) => ({ name, failures: cases.filter(isFailedCase).length }))
     .sort((a, b) => b.failures - a.failures)
     .slice(0, max)
@@ -44,7 +45,7 @@ export function foldedGrid(view: RunView, document: Document, maxRows: number, m
   const checkOf = ({ test }: JudgedCase) => test.check;
 
   // One column and one row are reserved for the folded nodes and checks.
-  const worstNodes = unique([...nodes.filter((node) => suspects.includes(node)), ...worstNames(testCases, nodeOf, maxNodes)]);
+  const worstNodes = uniq([...nodes.filter((node) => suspects.includes(node)), ...worstNames(testCases, nodeOf, maxNodes)]);
   const keptNodes = nodes.length <= maxNodes ? nodes : worstNodes.slice(0, maxNodes - 1);
   const keptChecks = worstNames(testCases, checkOf, maxRows - 1);
   const columnLabels = foldLabels(nodes, keptNodes, 'node');
@@ -52,9 +53,9 @@ export function foldedGrid(view: RunView, document: Document, maxRows: number, m
 
   const columns = [...new Set(columnLabels.values()), ...SHARED_COLUMNS.filter((column) => usedColumns.has(column))];
   const columnLabelOf = (testCase: JudgedCase): string => columnLabels.get(columnOf(testCase)) ?? columnOf(testCase);
-  const byRow = groupedBy(testCases, (testCase) => rowLabels.get(checkOf(testCase)));
+  const byRow = mapByKnownKey(testCases, (testCase) => rowLabels.get(checkOf(testCase)));
   const rows = [...new Set(rowLabels.values())].map((rowLabel) => {
-    const byColumn = groupedBy(byRow.get(rowLabel) ?? [], columnLabelOf);
+    const byColumn = mapByKnownKey(byRow.get(rowLabel) ?? [], columnLabelOf);
     return { check: rowLabel, marks: columns.map((column) => gridMarkOf(view, byColumn.get(column) ?? [], document)) };
   });
   const suspectLabels = suspects.map((column) => columnLabels.get(column) ?? column);

@@ -1,6 +1,6 @@
 import { partition } from 'es-toolkit';
 import { isOutvoted } from '../diagnose/facts/votes.js';
-import { casesOfCheck, groupedBy, isFailedCase, isPassedCase } from '../judge/result-queries.js';
+import { casesOfCheck, isFailedCase, isPassedCase, mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
@@ -105,7 +105,7 @@ export function gridOf(view: RunView, document?: Document): Grid {
   const usedColumns = new Set([...view.cases.map(columnOf), ...suspects]);
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const rows = checks.map((check) => {
-    const byColumn = groupedBy(casesOfCheck(view, check), columnOf);
+    const byColumn = mapByKnownKey(casesOfCheck(view, check), columnOf);
     return { check, marks: columns.map((column) => gridMarkOf(view, byColumn.get(column) ?? [], document)) };
   });
   return finishGrid({ columns, rows }, suspects);

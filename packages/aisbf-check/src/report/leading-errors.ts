@@ -2,7 +2,7 @@ import { uniq, uniqBy } from 'es-toolkit';
 import { failureFact } from '../diagnose/specs/failure-facts.js';
 import { decisiveReply } from '../diagnose/specs/replies.js';
 import { failedAssertionOf, hasWrongContent } from '../diagnose/specs/wrong-replies.js';
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { memoizePerObject } from '../model/once.js';
@@ -39,7 +39,7 @@ function lineWithReply(view: RunView, test: JudgedCase): string {
 }
 
 const wrongRepliesByFact = memoizePerObject((view: RunView) =>
-  groupedBy(
+  mapByKnownKey(
     failedTestsOf(view).filter((test) => hasWrongContent(view, test)),
     failureFact,
   ),

@@ -1,5 +1,5 @@
 import { sum } from 'es-toolkit';
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import { plural } from '../model/plural.js';
 import { oneLine } from './one-line.js';
 import type { PlanDocument } from './plan-document.js';
@@ -56,7 +56,7 @@ function costText(cases: PlannedCases, showsBound: boolean): string {
 }
 
 function checkLines({ cells }: PlanDocument, showsBound: boolean): readonly string[] {
-  const byCheck = [...groupedBy(cells, ({ check }) => check)];
+  const byCheck = [...mapByKnownKey(cells, ({ check }) => check)];
   const width = Math.max(0, ...byCheck.map(([id]) => id.length));
   const textOf = (cases: PlannedCases): string =>
     cases.every(({ onlyAfterFailure }) => onlyAfterFailure) && !showsBound
@@ -68,7 +68,10 @@ function checkLines({ cells }: PlanDocument, showsBound: boolean): readonly stri
 /** The name comes last in each line, because it may be long. */
 function specLines({ cells }: PlanDocument, showAll: boolean, showsBound: boolean): readonly string[] {
   const specCases = cells.filter(({ spec }) => spec !== undefined);
-  const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases, showsBound) }));
+  const specs = [...mapByKnownKey(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({
+    name,
+    cost: costText(cases, showsBound),
+  }));
   if (specs.length === 0) return [];
   const shown = showAll ? specs : specs.slice(0, MAX_LISTED_SPECS);
   const width = shown.reduce((widest, { cost }) => Math.max(widest, cost.length), 0);

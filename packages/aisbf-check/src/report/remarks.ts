@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { errorTextIn } from '../contracts/error-message.js';
 import { routedPath } from '../contracts/inference-paths.js';
 import { inferenceKindAt } from '../contracts/provider-endpoints.js';
@@ -6,7 +7,7 @@ import { interpretResponse } from '../contracts/reading.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
-import { groupedBy, unique } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
@@ -38,7 +39,7 @@ function describeFailure({ question, outcome }: Observation): string {
 
 function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   if (failures.length === 0) return [];
-  const kinds = [...groupedBy(failures, describeFailure)].map(([description, probes]) => ({ description, count: probes.length }));
+  const kinds = [...mapByKnownKey(failures, describeFailure)].map(([description, probes]) => ({ description, count: probes.length }));
   const commonestFirst = kinds.toSorted((a, b) => b.count - a.count || a.description.localeCompare(b.description, 'en'));
   const listed = commonestFirst.slice(0, MAX_KINDS).map(({ description, count }) => `${count} x ${description}`);
   if (kinds.length > MAX_KINDS) listed.push('and others');
@@ -63,7 +64,7 @@ function remarkOnDoubledPath({ ctx, record }: RunView): readonly string[] {
     const isInference = question.kind === 'http' && question.chat !== undefined && question.bearer.kind === 'identity';
     return isInference && inferenceKindAt(question.path) === 'proxied' ? [routedPath(question.path)] : [];
   });
-  const [path, ...others] = unique(paths).toSorted();
+  const [path, ...others] = uniq(paths).toSorted();
   if (path === undefined) return [];
   const where = others.length === 0 ? path : `${path} and ${plural(others.length, 'other path')}`;
   return [

@@ -1,4 +1,4 @@
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { plural } from '../model/plural.js';
 import type { Spent } from '../record/events.js';
@@ -32,7 +32,7 @@ export function renderSkipped(view: RunView, { verdict, inconclusive }: Document
   const unreported = skipped
     .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
     .filter(({ test }) => !inconclusive.some(({ check }) => check === test.check));
-  const [firstCheck, ...otherChecks] = groupedBy(unreported, ({ test }) => test.check).keys();
+  const [firstCheck, ...otherChecks] = mapByKnownKey(unreported, ({ test }) => test.check).keys();
   if (firstCheck === undefined) return '';
   const more = otherChecks.length === 0 ? '' : ` (also tests of ${otherChecks.join(', ')})`;
   return renderNote('skipped', `${firstCheck}: ${unreported[0]?.result.reason}${more}`, style, width);

@@ -1,5 +1,5 @@
 import type { Check } from '../engine/check.js';
-import { casesOfCheck, dataString, groupedBy, isConclusive } from '../judge/result-queries.js';
+import { casesOfCheck, dataString, isConclusive, mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { memoizePerObject } from '../model/once.js';
 
@@ -11,7 +11,7 @@ const lacksResult = (check: Check, judged: JudgedCase): boolean =>
 
 function reasonOf(view: RunView, check: Check): string | undefined {
   const testCases = casesOfCheck(view, check.id);
-  const byReason = groupedBy(
+  const byReason = mapByKnownKey(
     testCases.filter((testCase) => lacksResult(check, testCase)),
     ({ result }) => result.reason,
   );

@@ -1,7 +1,6 @@
 import { pick } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { StageOf } from '../engine/catalogue.js';
-import type { Check, CheckContext, Cost } from '../engine/check.js';
+import type { Check, CheckContext, Cost, StageOf } from '../engine/check.js';
 import { costCounter } from '../engine/cost-parts.js';
 import { testsSpecStreams } from '../engine/streaming-specs.js';
 import { caseId } from '../model/case-id.js';

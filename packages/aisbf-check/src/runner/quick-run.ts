@@ -1,7 +1,7 @@
 import { partition } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { DEFAULT_TIMEOUTS_MS } from '../cluster-file/timeouts.js';
-import type { StageOf } from '../engine/catalogue.js';
+import type { StageOf } from '../engine/check.js';
 import type { CaseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
 import { isExpensive } from '../patterns/standstills.js';

@@ -1,8 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isError } from '../model/is-error.js';
-import { messageOf } from '../record/record-error.js';
+import { isError, messageOf } from '../model/is-error.js';
 
 /** In /proc/PID/stat the start time is the 22nd field, which is the 20th after the process name. */
 const START_TIME_INDEX = 19;

@@ -1,5 +1,5 @@
 import { upperFirst } from 'es-toolkit';
-import { groupedBy } from '../judge/result-queries.js';
+import { mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import { reasonOf } from '../report/specs/short-form-mismatch.js';
@@ -13,7 +13,7 @@ function isFailedChat({ result }: JudgedCase, { responses }: RunView): boolean {
 }
 
 const equalFailures = (view: RunView, causeOf: OwnCause): readonly (readonly JudgedCase[])[] =>
-  specFailures(view).flatMap(({ cases }) => [...groupedBy(cases, (testCase) => causeOf(testCase) ?? '').values()]);
+  specFailures(view).flatMap(({ cases }) => [...mapByKnownKey(cases, (testCase) => causeOf(testCase) ?? '').values()]);
 
 /**
  * A model words its wrong answer differently on each node, and Vitest merges only equal errors. So the chats that failed one expectation
@@ -22,7 +22,7 @@ const equalFailures = (view: RunView, causeOf: OwnCause): readonly (readonly Jud
 export function sharedReasons(view: RunView, causeOf: OwnCause): ReadonlyMap<CaseId, string> {
   return new Map(
     equalFailures(view, causeOf).flatMap((cases) => {
-      const byReason = [...groupedBy(cases, (testCase) => reasonOf(testCase, view))];
+      const byReason = [...mapByKnownKey(cases, (testCase) => reasonOf(testCase, view))];
       if (byReason.length === 1 || !cases.some((testCase) => isFailedChat(testCase, view))) return [];
       const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ test }) => targetText(test)).join(', ')})`);
       return cases.map(({ id }) => [id, lines.join('\n')] as const);

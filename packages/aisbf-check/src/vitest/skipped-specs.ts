@@ -1,4 +1,4 @@
-import { groupedBy, hasCode } from '../judge/result-queries.js';
+import { hasCode, mapByKnownKey } from '../judge/result-queries.js';
 import type { JudgedCase } from '../judge/run-view.js';
 import { plural } from '../model/plural.js';
 import { terminalText } from '../report/terminal-text.js';
@@ -16,7 +16,7 @@ export function skippedSpecNotices(selected: readonly JudgedCase[], outcomes: Ca
     .filter((testCase) => !isResultOwed(testCase, view, outcomes.options));
   const remedyOf = (testCase: JudgedCase): string =>
     lacksPermission(testCase) ? `use ${outcomes.callThatAllows([testCase])}` : 'remove the key skip';
-  return [...groupedBy(skipped, remedyOf)].map(([remedy, testCases]) => {
+  return [...mapByKnownKey(skipped, remedyOf)].map(([remedy, testCases]) => {
     const count = new Set(testCases.map(({ test }) => specNameOf(test))).size;
     return `${plural(count, 'spec')} skipped. To run ${count === 1 ? 'it' : 'them'}, ${remedy}.`;
   });
@@ -25,7 +25,7 @@ export function skippedSpecNotices(selected: readonly JudgedCase[], outcomes: Ca
 /** Counts the tests that each finding kept from being sent. */
 export function withheldTestNotices(selected: readonly JudgedCase[], outcomes: CaseOutcomes): readonly string[] {
   const findings = selected.flatMap((testCase) => outcomes.withholdingFinding(testCase) ?? []);
-  return [...groupedBy(findings, ({ title }) => title)].map(([title, { length }]) =>
+  return [...mapByKnownKey(findings, ({ title }) => title)].map(([title, { length }]) =>
     terminalText(`${plural(length, 'test')} skipped and not sent, because of this finding: ${title}`),
   );
 }

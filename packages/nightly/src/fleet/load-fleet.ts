@@ -86,7 +86,7 @@ function requireUniqueNames(path: string, members: readonly FleetMember[]): void
   const duplicates = Object.values(groupBy(members, ({ name }) => toFileName(name))).find((group) => group.length > 1);
   if (duplicates === undefined) return;
   const files = duplicates.map(({ file }) => file ?? 'an entry without a file').join(' and ');
-  const summary = `Failed to read the fleet file ${path}: ${files} have the same name, ${duplicates[0]?.name}. Please give each a name of its own, in its file or here.`;
+  const summary = `Failed to read the fleet file ${path}: ${files} have the same name, ${duplicates[0]?.name}. Please give each a name of its own, in its cluster file or in the fleet file.`;
   throw new ClusterFileError(path, [], { summary });
 }
 

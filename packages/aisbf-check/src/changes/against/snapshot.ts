@@ -6,6 +6,7 @@ import { prefixesOf } from '../../checks/verify/prefix-isolation/declared.js';
 import { missingNodeIds } from '../../cluster-file/dns-names.js';
 import { globalIdentities, probedNodes } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
+import { rowsOf } from '../../judge/sql-rows.js';
 import {
   COMPARED_TOPICS,
   type ComparedTopic,
@@ -15,7 +16,6 @@ import {
   type TopicReading,
 } from '../../model/configuration-snapshot.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { rowsOf } from '../sources.js';
 import { withoutSecretDigests } from '../state.js';
 import { redisInfoOf, variablesOf } from '../topics/stores.js';
 import { NAME_READERS, type RawReading, sightingsOf, TOPIC_READERS } from './read-topics.js';

@@ -2,7 +2,7 @@
 
 import { mapValues } from 'es-toolkit';
 import { tokenOwnerRequest } from '../../checks/verify/identities/token-owner.js';
-import { inventoryRowsOf, rowsOf } from '../sources.js';
+import { inventoryRowsOf, rowsOf } from '../../judge/sql-rows.js';
 import {
   compareFields,
   compareSets,

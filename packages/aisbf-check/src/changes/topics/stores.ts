@@ -2,9 +2,9 @@ import { pick } from 'es-toolkit';
 import { connectionsRequest, settingsRequest } from '../../checks/verify/database-state/requests.js';
 import { casesOfCheck, dataStrings } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { inventoryRowsOf, rowsOf } from '../../judge/sql-rows.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import { MAX_DRIFT_SECONDS } from '../clock-drift.js';
-import { inventoryRowsOf, rowsOf } from '../sources.js';
 import {
   compareFields,
   compareSets,

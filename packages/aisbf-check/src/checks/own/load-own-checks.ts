@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { omit } from 'es-toolkit';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import type { Check } from '../../engine/check.js';
-import { isError } from '../../model/is-error.js';
+import { isError, messageOf } from '../../model/is-error.js';
 import { withForwardSlashes } from '../../model/paths.js';
 import { allChecks } from '../registry.js';
 import { describeInvalidFields, isCheck, looksLikeCheck } from './check-shape.js';
@@ -48,7 +48,7 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
     const module: unknown = await jiti.import(resolve(file));
     return typeof module === 'object' && module !== null ? Object.values(module).flatMap((value: unknown) => value) : [];
   } catch (cause) {
-    const message = isError(cause) ? cause.message : String(cause);
+    const message = messageOf(cause);
     const withoutFinalPeriod = message.trim().replace(/\.$/, '');
     throw new OwnCheckError(file, withoutFinalPeriod, 'correct the file', cause);
   }

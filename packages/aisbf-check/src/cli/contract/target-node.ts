@@ -6,6 +6,7 @@ import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { unquoted } from '../../cluster-file/typing-mistakes.js';
 import { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
+import { messageOf } from '../../model/is-error.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { throughTunnel } from '../../runner/transports/http/connectors.js';
 import type { Io } from '../process/io.js';
@@ -57,7 +58,7 @@ async function readCaFile(path: string, cwd: string): Promise<string> {
   try {
     return await readConfigurationText(resolve(cwd, path));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw new UsageError(`Failed to read --ca ${path}: ${why}. Please name a file of certificates (PEM).`);
   }
 }

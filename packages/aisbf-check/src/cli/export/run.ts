@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
+import { messageOf } from '../../model/is-error.js';
 import { plural } from '../../model/plural.js';
 import { keepOutOfGit } from '../../record/keep-out-of-git.js';
-import { messageOf } from '../../record/record-error.js';
 import { OutputError } from '../../run/exit-codes.js';
 import { readNamedRecord } from '../../run/stored/named-record.js';
 import { checksHere } from '../inputs/local-checks.js';

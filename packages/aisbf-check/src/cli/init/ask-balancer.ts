@@ -1,8 +1,9 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { plural } from '../../model/plural.js';
 import type { InitAnswers } from './answers.js';
 import type { DialogContext } from './dialog-context.js';
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
-import { balancerProblem, countWithNoun, upstreamLines } from './messages.js';
+import { balancerProblem, upstreamLines } from './messages.js';
 import { isFullyMatched, matchHeader, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { headerProblem, urlProblem } from './validators.js';
 
@@ -60,10 +61,7 @@ function reportReachedNodes(
   dialog.say(isFullyMatched(proposal) ? 'good' : 'info', upstreamLines(proposal));
   const unreachedNodes = nodes.filter(({ url }) => ![...proposal.nodeOf.values()].includes(url));
   if (isFullyMatched(proposal) && unreachedNodes.length > 0)
-    dialog.say(
-      'bad',
-      `None of ${countWithNoun(responses.length, 'response')} came from ${unreachedNodes.map(({ url }) => url).join(', ')}.`,
-    );
+    dialog.say('bad', `None of ${plural(responses.length, 'response')} came from ${unreachedNodes.map(({ url }) => url).join(', ')}.`);
 }
 
 /**

@@ -1,9 +1,10 @@
 import { hostOf } from '../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { plural } from '../../model/plural.js';
 import type { DialogContext } from './dialog-context.js';
 import type { DiscoveredNode } from './discovery/observations.js';
 import { machineCountOf } from './dns-entries.js';
-import { countWithNoun, nodeLine } from './messages.js';
+import { nodeLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
 
@@ -33,14 +34,14 @@ async function askForAddresses(
     });
     const enteredNodes = parseNodeList(text);
     save(enteredNodes);
-    const discoveredNodes = await dialog.during(`Looking at ${countWithNoun(enteredNodes.length, 'node')}`, () =>
+    const discoveredNodes = await dialog.during(`Looking at ${plural(enteredNodes.length, 'node')}`, () =>
       discovery.nodes(enteredNodes.map(({ url }) => url)),
     );
     const unreachable = discoveredNodes.filter(({ problem }) => problem !== undefined);
     dialog.say(unreachable.length === 0 ? 'good' : 'bad', discoveredNodes.map(nodeLine).join('\n'));
     if (unreachable.length === 0) return { entered: enteredNodes, discovered: discoveredNodes };
     const choice = await dialog.choose({
-      message: `${countWithNoun(unreachable.length, 'node')} cannot be reached. What now?`,
+      message: `${plural(unreachable.length, 'node')} cannot be reached. What now?`,
       options: [
         { value: 'edit', label: 'Correct the addresses' },
         { value: 'keep', label: 'Keep all of them', hint: 'a check will name the problem' },

@@ -1,6 +1,6 @@
+import { plural } from '../../model/plural.js';
 import type { InitAnswers } from './answers.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
-import { countWithNoun } from './messages.js';
 import { proposePrefixes } from './propose-prefixes.js';
 import { prefixProblem } from './validators.js';
 
@@ -42,7 +42,7 @@ export async function askForRedis(context: DialogContext, save: (redis: Redis) =
     : undefined;
   if (scan?.problem !== undefined) dialog.say('bad', `$${urlVariable}: ${scan.problem}`);
   else if (scan !== undefined)
-    dialog.say('info', `${countWithNoun(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
+    dialog.say('info', `${plural(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
   const foundPrefixes = proposePrefixes(scan?.keys ?? []);
   const cachePrefix = await askForPrefix(context, "nodes' cache keys", foundPrefixes.cache, earlierAnswers?.redis?.cachePrefix ?? 'aisbf:');
   save({ url: urlVariable, cachePrefix });

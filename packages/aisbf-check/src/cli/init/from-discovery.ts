@@ -1,11 +1,12 @@
 import { hostOf } from '../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { plural } from '../../model/plural.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import { isUserToken } from './discovery/tokens.js';
 import { machineCountOf } from './dns-entries.js';
-import { balancerProblem, countWithNoun, NO_GLOBAL_TOKEN, nodeLine, quotedList, tokenLine, upstreamLine, userLine } from './messages.js';
+import { balancerProblem, NO_GLOBAL_TOKEN, nodeLine, quotedList, tokenLine, upstreamLine, userLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { prefixDoubt, proposePrefixes } from './propose-prefixes.js';
@@ -71,7 +72,7 @@ async function discoverBalancer({
   }
   const why =
     best === undefined
-      ? `no response header differs from node to node in ${countWithNoun(responses.length, 'response')}`
+      ? `no response header differs from node to node in ${plural(responses.length, 'response')}`
       : `${upstreamLine(best)}. Please set entry.upstreamHeader to ${best.header}, and each node's upstream to its value`;
   report('left-out', `The balancer does not show which node responded: ${why}.`);
   return { entry: { url: entry } };
@@ -197,7 +198,7 @@ function chooseRoutes(
   if (proposals.length > callable.length)
     report(
       'left-out',
-      `The file omits ${countWithNoun(proposals.length - callable.length, 'global route')}, which only a global token or an admin may call. To test what your applications call, name it with --routes.`,
+      `The file omits ${plural(proposals.length - callable.length, 'global route')}, which only a global token or an admin may call. To test what your applications call, name it with --routes.`,
     );
   return chosen;
 }

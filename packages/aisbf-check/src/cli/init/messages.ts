@@ -1,16 +1,15 @@
+import { plural } from '../../model/plural.js';
 import type { BalancerResponse, DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import type { UpstreamProposal } from './propose-upstream.js';
 
-export const countWithNoun = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
-
 export const nodeLine = ({ url, problem, providers, rotations, autoselects }: DiscoveredNode): string =>
   problem === undefined
-    ? `${url}: AISBF node, ${countWithNoun(providers.length, 'provider')}, ${countWithNoun(rotations.length, 'rotation')}, ${countWithNoun(autoselects.length, 'autoselect')}`
+    ? `${url}: AISBF node, ${plural(providers.length, 'provider')}, ${plural(rotations.length, 'rotation')}, ${plural(autoselects.length, 'autoselect')}`
     : `${url}: ${problem}`;
 
 export function tokenLine(label: string, results: readonly TokenResult[]): string {
   const refusing = results.filter(({ accepted }) => !accepted);
-  const ratio = `${results.length - refusing.length} of ${countWithNoun(results.length, 'node')}`;
+  const ratio = `${results.length - refusing.length} of ${plural(results.length, 'node')}`;
   return [`${label}: accepted by ${ratio}`, ...refusing.map(({ url, why }) => `  ${url}: ${why}`)].join('\n');
 }
 
@@ -29,7 +28,7 @@ export function userLine(username: string, role: string | undefined, { routes, l
 export function balancerProblem(responses: readonly BalancerResponse[]): string | undefined {
   const failed = responses.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return undefined;
-  return `${failed.length} of ${countWithNoun(responses.length, 'request')} failed (${failed[0]?.problem})`;
+  return `${failed.length} of ${plural(responses.length, 'request')} failed (${failed[0]?.problem})`;
 }
 
 const valueLines = ({ values, nodeOf }: UpstreamProposal): readonly string[] =>

@@ -1,4 +1,5 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { plural } from '../../model/plural.js';
 import type { InitAnswers } from './answers.js';
 import { splitCommaList } from './answers.js';
 import { askForBalancer, type BalancerDialogResult } from './ask-balancer.js';
@@ -7,7 +8,7 @@ import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserDialogResult } from './ask-user.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
-import { countWithNoun, NO_GLOBAL_TOKEN, tokenLine } from './messages.js';
+import { NO_GLOBAL_TOKEN, tokenLine } from './messages.js';
 import type { EnteredNode } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
@@ -40,7 +41,7 @@ async function askForIds(
   if (entered.every(({ id }) => id !== undefined)) return;
   const check = (text: string): string | undefined => {
     const ids = splitWords(text);
-    return ids.length === entered.length ? idsProblem(ids) : `enter ${countWithNoun(entered.length, 'id')}, in the order of the addresses.`;
+    return ids.length === entered.length ? idsProblem(ids) : `enter ${plural(entered.length, 'id')}, in the order of the addresses.`;
   };
   const text = await dialog.text({
     message: 'Node ids for reports, in the order above',
@@ -90,7 +91,7 @@ async function askForRoutes(
   const options = proposals.map(({ model, kind, nodes, isEmpty }) => {
     // The user's own routes (`own`) were read from only one node, so their node count is meaningless.
     const isMissingOnSomeNodes = kind !== 'own' && nodes !== nodeCount;
-    const missingHint = isMissingOnSomeNodes ? `only on ${nodes} of ${countWithNoun(nodeCount, 'node')}` : undefined;
+    const missingHint = isMissingOnSomeNodes ? `only on ${nodes} of ${plural(nodeCount, 'node')}` : undefined;
     const hint = isEmpty ? 'has no members' : missingHint;
     return { value: model, label: model, ...omitUndefined({ hint }) };
   });

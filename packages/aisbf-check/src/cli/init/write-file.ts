@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { access, constants, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
+import { messageOf } from '../../model/is-error.js';
 import { runnable } from '../../model/runnable.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { shortPath } from '../output/short-path.js';
@@ -12,8 +13,6 @@ import { parseDraft } from './draft-cluster.js';
 import { previousAnswers } from './previous-answers.js';
 import { relativeSchemaPath } from './schema-path.js';
 import { offerApplicationSpecs, specsFolderFor, writeFirstSpec } from './write-specs.js';
-
-const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
 /**
  * Call it before the dialog, so that the user's answers are not wasted.

@@ -1,9 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { messageOf } from '../../model/is-error.js';
 import { docsFolder } from '../../model/package-info.js';
 import { runnable } from '../../model/runnable.js';
-import { messageOf } from '../../record/record-error.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { filesOfEntry } from '../../specs/file/find-spec-files.js';
 import { looksLikeSpecFile } from '../../specs/file/unnamed-files.js';

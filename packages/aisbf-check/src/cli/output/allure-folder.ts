@@ -1,9 +1,10 @@
 import { access, constants, readdir } from 'node:fs/promises';
+import { messageOf } from '../../model/is-error.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { OutputError } from '../../run/exit-codes.js';
 
 export const allureWriteError = (folder: string, cause: unknown): OutputError => {
-  const why = cause instanceof Error ? cause.message : String(cause);
+  const why = messageOf(cause);
   return new OutputError(`Failed to write Allure results to ${folder}: ${why}. Please name a folder that can be written (--allure DIR).`, {
     cause,
   });

@@ -1,7 +1,7 @@
 import { appendFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { messageOf } from '../../model/is-error.js';
 import { runnable } from '../../model/runnable.js';
-import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
 import { loadReporter } from '../../report/registry.js';
 import type { Io } from '../process/io.js';

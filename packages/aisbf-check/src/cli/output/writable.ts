@@ -1,8 +1,8 @@
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { messageOf } from '../../model/is-error.js';
 import { withForwardSlashes } from '../../model/paths.js';
 import { makeFolder } from '../../record/make-folder.js';
-import { messageOf } from '../../record/record-error.js';
 import { OutputError } from '../../run/exit-codes.js';
 
 /** Returns the error that writing to the path would cause, or undefined. It creates the folder, but leaves no new file behind. */

@@ -1,10 +1,10 @@
 import { appendFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
+import { messageOf } from '../../model/is-error.js';
 import { withForwardSlashes } from '../../model/paths.js';
 import { runnable } from '../../model/runnable.js';
 import { keepOutOfGit } from '../../record/keep-out-of-git.js';
 import { makeFolder } from '../../record/make-folder.js';
-import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
 import type { ReportAdditions, ReportContext } from '../../report/reporter.js';
 import { OutputError } from '../../run/exit-codes.js';

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { CommanderError } from 'commander';
 import { ClusterFileError } from '../../cluster-file/problem.js';
-import { isError } from '../../model/is-error.js';
+import { isError, messageOf } from '../../model/is-error.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { EXIT, UsageError } from '../../run/exit-codes.js';
 import { installCommand } from '../registry/not-installed.js';
@@ -30,11 +30,11 @@ function missingPackage(error: unknown): string | undefined {
   return /^Cannot find package '([^']+)'/.exec(error.message)?.[1];
 }
 
-function messageOf(error: unknown): string {
+function failureTextOf(error: unknown): string {
   const missing = missingPackage(error);
   if (missing !== undefined)
     return `Failed to load ${missing}: this command needs it, and it is not installed. Please run ${installCommand([missing])}`;
-  const message = isError(error) ? error.message : String(error);
+  const message = messageOf(error);
   // Messages that were written for users begin with "Failed to". Any other message comes from an unexpected error.
   if (/^Failed to /.test(message)) return message;
   return `Failed to finish: ${message.replace(/\.$/, '')}. Please run it again with --debug and report what it prints.`;
@@ -42,6 +42,6 @@ function messageOf(error: unknown): string {
 
 export function failureOf(error: unknown, debug: boolean): Failure {
   if (error instanceof CommanderError) return { exitCode: error.exitCode === 0 ? EXIT.ok : EXIT.usage, text: '' };
-  const text = debug ? `${messageOf(error)}\n${inspect(error)}` : messageOf(error);
+  const text = debug ? `${failureTextOf(error)}\n${inspect(error)}` : failureTextOf(error);
   return { exitCode: exitCodeOf(error), text: terminalText(`${text}\n`) };
 }

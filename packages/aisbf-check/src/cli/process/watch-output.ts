@@ -1,4 +1,4 @@
-import { messageOf } from '../../record/record-error.js';
+import { messageOf } from '../../model/is-error.js';
 
 export interface Output {
   on(event: 'error', listener: (error: NodeJS.ErrnoException) => void): unknown;

@@ -1,5 +1,5 @@
 import { omit } from 'es-toolkit';
-import { stageOf } from '../../checks/stages.js';
+import { stageOf } from '../../checks/catalogue.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';

@@ -1,5 +1,5 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { casesOfCheck, groupedBy, identityOf, isConclusive, isUser } from '../../judge/result-queries.js';
+import { casesOfCheck, identityOf, isConclusive, isUser, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { SPECS_CHECK } from '../../model/spec.js';
@@ -29,7 +29,7 @@ function acceptsSomeUser(view: RunView, suspects: Claim['finding']['culprits']):
 
 /** The suspects may pass many other tests, so the words for what a finding counts must be specific. */
 export function describeCountedTests(view: RunView, cases: readonly JudgedCase[], { culprits, layer }: Claim['finding']): Counted {
-  const casesByCheck = [...groupedBy(cases, ({ test }) => test.check)];
+  const casesByCheck = [...mapByKnownKey(cases, ({ test }) => test.check)];
   const checks = casesByCheck.sort(([, a], [, b]) => b.length - a.length).map(([check]) => check);
   const onlyCheck = checks.length === 1 ? checks[0] : undefined;
   if (onlyCheck === SPECS_CHECK && view.ctx.cluster.specs !== undefined) {

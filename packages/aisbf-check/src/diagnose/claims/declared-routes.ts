@@ -1,17 +1,16 @@
-import { partition } from 'es-toolkit';
+import { partition, uniq } from 'es-toolkit';
 import { interpretResponse } from '../../contracts/reading.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
 import {
   casesWithIds,
   dataString,
   directChats,
-  groupedBy,
   isChat,
   isFailedCase,
   isOfCheck,
   isPassedCase,
+  mapByKnownKey,
   providersOf,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
@@ -61,8 +60,8 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
     return { route: question.chat?.declared?.route ?? '', server };
   });
   if (served.length === 0) return claim;
-  const servedFacts = [...groupedBy(served, ({ server }) => server)].map(
-    ([server, calls]) => `${joinNamesShort(unique(calls.map(({ route }) => route)))} responded, and ${server}`,
+  const servedFacts = [...mapByKnownKey(served, ({ server }) => server)].map(
+    ([server, calls]) => `${joinNamesShort(uniq(calls.map(({ route }) => route)))} responded, and ${server}`,
   );
   const facts = [...claim.finding.facts, ...servedFacts];
   return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning', facts } };
@@ -71,14 +70,14 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
 export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[] {
   if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return [];
   const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
-  const targets = unique(spared.map(({ test }) => test.node ?? 'the balancer'));
+  const targets = uniq(spared.map(({ test }) => test.node ?? 'the balancer'));
   return targets.length === 0 ? [] : [`to avoid a cooldown, some chats were not sent to ${joinNamesShort(targets)}`];
 }
 
 export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {
   const chats = directChats(view).filter((chat) => providersOf(chat).some((id) => providers.includes(id)));
   const routeIds = chats.map(({ test }) => test.route).filter((id) => id !== undefined);
-  return unique(routeIds);
+  return uniq(routeIds);
 }
 
 export function withSeverityOfRoutes(view: RunView, claim: Claim): Claim {

@@ -1,5 +1,5 @@
 import { xor } from 'es-toolkit';
-import { casesWithIds, groupedBy, isConclusive, isFailedCase, isUser, probedNodesOf } from '../../judge/result-queries.js';
+import { casesWithIds, isConclusive, isFailedCase, isUser, mapByKnownKey, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -18,7 +18,7 @@ const caseGrouperFor = memoizePerObject((view: RunView) => {
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
     const cached = cache.get(fields.join());
     if (cached !== undefined) return cached;
-    const groups = groupedBy(evaluatedCases, (judged) => caseKeyBy(fields, judged.test));
+    const groups = mapByKnownKey(evaluatedCases, (judged) => caseKeyBy(fields, judged.test));
     cache.set(fields.join(), groups);
     return groups;
   };

@@ -1,8 +1,9 @@
+import { uniq } from 'es-toolkit';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { providerErrorIn } from '../../contracts/provider-error.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
-import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { errorTextOf, majorityErrorClass } from '../facts/stated-error.js';
@@ -26,7 +27,7 @@ export function ambiguousUnlessCalled(view: RunView, claim: Claim, errors: reado
   if (!mayPrecedeCall(errors)) return claim;
   const { culprits, rivals, severity } = claim.finding;
   const explains = casesWithIds(view, claim.explains);
-  const routes = unique(explains.filter(isFailedCase).flatMap(({ test }) => test.route ?? []));
+  const routes = uniq(explains.filter(isFailedCase).flatMap(({ test }) => test.route ?? []));
   const ambiguous = makeClaim(claim.rule, {
     finding: { id: 'provider-down', variant: 'no-response-quoted' },
     isHarmless: severity === 'warning',

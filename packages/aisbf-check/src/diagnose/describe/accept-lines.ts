@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import { underAcceptKey } from '../../cluster-file/acceptances.js';
-import { casesWithIds, dataStrings, isFailedCase, unique } from '../../judge/result-queries.js';
+import { casesWithIds, dataStrings, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { utcDateOf } from '../../model/reprieve.js';
@@ -19,6 +20,6 @@ export function acceptLinesOf(view: RunView, claim: Claim): Pick<Finding, 'accep
   const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
   const failsRequests = claim.wording.variants.includes('fails-there') || claim.wording.values['item'] !== undefined;
   if (failsRequests || failures.length !== differencesOf(view, claim).length) return {};
-  const lines = unique(failures.flatMap((failure) => dataStrings(failure, 'acceptLines')));
+  const lines = uniq(failures.flatMap((failure) => dataStrings(failure, 'acceptLines')));
   return lines.length === 0 ? {} : { acceptLines: underAcceptKey(lines, view.ctx.cluster) };
 }

@@ -1,5 +1,5 @@
-import { compact, omit, once, uniqBy } from 'es-toolkit';
-import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import { compact, omit, once, uniq, uniqBy } from 'es-toolkit';
+import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -81,7 +81,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
       return next();
     },
     evidence: { ...evidenceOf(view, claim, withoutRepeats(view, claim, compact(facts))), ...omitUndefined({ quote }) },
-    checks: unique(casesWithIds(view, claim.explains).map((judged) => judged.test.check)),
+    checks: uniq(casesWithIds(view, claim.explains).map((judged) => judged.test.check)),
     ...specFailuresIn(view, claim.explains),
     waived: null,
   };

@@ -1,6 +1,7 @@
+import { uniq } from 'es-toolkit';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { failedOnlyByTiming, observationsOf } from '../../judge/observer/timing-failures.js';
-import { casesOfCheck, casesWithIds, isFailedCase, isPassedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, casesWithIds, isFailedCase, isPassedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect, Symptom } from '../../model/finding.js';
 import { involvesSuspects } from '../facts/factors.js';
@@ -22,7 +23,7 @@ function failedInPart(view: RunView, judged: JudgedCase): boolean {
 }
 
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
-  const tests = unique(failures.map(({ test }) => test.check)).flatMap((check) => casesOfCheck(view, check));
+  const tests = uniq(failures.map(({ test }) => test.check)).flatMap((check) => casesOfCheck(view, check));
   return tests.some((testCase) => involvesSuspects(testCase, suspects) && (isPassedCase(testCase) || failedInPart(view, testCase)));
 }
 

@@ -1,8 +1,8 @@
-import { difference, maxBy } from 'es-toolkit';
+import { difference, maxBy, uniq } from 'es-toolkit';
 import type { Author } from '../../contracts/author.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
-import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { casesWithIds, didNotPass, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
@@ -72,7 +72,7 @@ function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] 
 }
 
 function commonName(names: readonly (string | undefined)[]): string | undefined {
-  const [first, ...differentNames] = unique(names.filter((name) => name !== undefined));
+  const [first, ...differentNames] = uniq(names.filter((name) => name !== undefined));
   return differentNames.length === 0 ? first : undefined;
 }
 
@@ -129,7 +129,7 @@ const FACTOR_OF_AUTHOR: Readonly<Partial<Record<Author, FactorName>>> = {
 };
 
 function hitsPlainChat(view: RunView, errors: readonly ExchangeWithResponse[]): boolean {
-  const calls = unique(errors.flatMap(reachableProvidersOf)).flatMap((provider) => failedCallsTo(view, provider));
+  const calls = uniq(errors.flatMap(reachableProvidersOf)).flatMap((provider) => failedCallsTo(view, provider));
   const keys = new Set(errors.map(errorKeyOf));
   return calls.some((call) => !isDeclaredChat(call) && keys.has(errorKeyOf(call)));
 }
@@ -168,7 +168,7 @@ function errorOfStore(view: RunView, { finding, restsOn, explains }: Claim): Quo
   const replies = storeRepliesOf(view, casesWithIds(view, restsOn ?? explains).filter(didNotPass)).filter(({ store }) =>
     mayBeSuspected(store),
   );
-  const [reply] = maxBy([...groupedBy(replies, ({ text }) => text).values()], (group) => group.length) ?? [];
+  const [reply] = maxBy([...mapByKnownKey(replies, ({ text }) => text).values()], (group) => group.length) ?? [];
   if (reply?.store === undefined) return undefined;
   const name = STORE_NAMES[reply.store];
   return {

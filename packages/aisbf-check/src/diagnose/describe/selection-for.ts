@@ -1,4 +1,5 @@
-import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -24,7 +25,7 @@ export function narrowedTo<V extends RunView>(view: V, selection: Selection): V 
 function checksOf(cases: readonly JudgedCase[]): readonly string[] {
   const relevant = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
   const count = (check: string): number => relevant.filter(({ test }) => test.check === check).length;
-  return unique(relevant.map(({ test }) => test.check)).toSorted((a, b) => count(b) - count(a));
+  return uniq(relevant.map(({ test }) => test.check)).toSorted((a, b) => count(b) - count(a));
 }
 
 /** Returns the narrowest selection that reproduces a finding, or else the empty one. Many findings need several checks. */
@@ -35,8 +36,8 @@ export function selectionFor(view: RunView, claim: Claim, claimsIn: (selection: 
   const oneCheck = checks.map((check): Selection => ({ checks: [check] }));
   const oneCheckAndIdentity = identity === undefined ? [] : oneCheck.map((selection) => ({ ...selection, identity }));
   const [mainCheck = ''] = checks;
-  const mainCheckAndOneControl = CONTROL_CHECKS.map((control) => ({ checks: unique([mainCheck, control]) }));
-  const allChecksAndControls = { checks: unique([...checks, ...CONTROL_CHECKS]) };
+  const mainCheckAndOneControl = CONTROL_CHECKS.map((control) => ({ checks: uniq([mainCheck, control]) }));
+  const allChecksAndControls = { checks: uniq([...checks, ...CONTROL_CHECKS]) };
   const candidates = [...oneCheckAndIdentity, ...oneCheck, { checks }, ...mainCheckAndOneControl, allChecksAndControls];
   const reproducesFinding = (selection: Selection): boolean =>
     claimsIn(selection).some((one) => fingerprintOf(one.finding) === fingerprintOf(claim.finding));

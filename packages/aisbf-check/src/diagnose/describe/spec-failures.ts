@@ -1,5 +1,5 @@
 import { omit, uniq } from 'es-toolkit';
-import { casesWithIds, groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js';
+import { casesWithIds, hasCode, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, SpecFailure } from '../../model/finding.js';
@@ -23,7 +23,7 @@ export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Find
         .filter(({ isLate }) => !(isLate && wasBusy) || hasCode(judged, 'too-slow'))
         .map((unmet) => ({ spec: judged.test.part ?? '', ...omit(unmet, ['isLate']) })),
     );
-  const groups = groupedBy(failures, ({ spec, expectation, status }) => JSON.stringify([spec, expectation, status]));
+  const groups = mapByKnownKey(failures, ({ spec, expectation, status }) => JSON.stringify([spec, expectation, status]));
   const unmet = [...groups.values()].flatMap((group) => {
     const conditions = uniq(group.flatMap((failure) => failure.conditions ?? []));
     return group.slice(0, 1).map((first) => ({ ...first, ...(conditions.length > 0 && { conditions }) }));

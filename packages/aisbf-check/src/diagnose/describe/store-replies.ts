@@ -1,5 +1,5 @@
+import { uniq } from 'es-toolkit';
 import { authorOfFailure } from '../../contracts/author.js';
-import { unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ErrorFields } from '../../model/error-classes.js';
 import type { Observation } from '../../model/observation.js';
@@ -23,6 +23,6 @@ function repliesIn(observation: Observation): readonly ErrorFields[] {
 }
 
 export const storeRepliesOf = (view: RunView, cases: readonly JudgedCase[]): readonly ErrorFields[] =>
-  unique(cases.flatMap(({ result }) => result.evidence))
+  uniq(cases.flatMap(({ result }) => result.evidence))
     .flatMap((key) => view.responses.get(key) ?? [])
     .flatMap(repliesIn);

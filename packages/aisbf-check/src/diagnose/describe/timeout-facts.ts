@@ -1,6 +1,7 @@
+import { uniq } from 'es-toolkit';
 import { exceededTimeout } from '../../engine/probes/exceeded-timeout.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
-import { casesWithIds, unique } from '../../judge/result-queries.js';
+import { casesWithIds } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { wasStillStreaming } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
@@ -25,7 +26,7 @@ export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
   if (exceeded.length === 0) return [];
   const fullWaits = exceeded.filter(({ waitedFully }) => waitedFully);
   const reported = fullWaits.length > 0 ? fullWaits : exceeded;
-  const limits = unique(reported.map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
+  const limits = uniq(reported.map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
   const remark = fullWaits.length > 0 ? '' : '; the run shortened it after an earlier timeout';
   const streams = evidence.some(({ outcome }) => wasStillStreaming(outcome)) ? '; it ended a stream that was still running' : '';
   return [`time limit: ${limits.join(', ')}${remark}${streams}`];

@@ -2,7 +2,7 @@ import { partition } from 'es-toolkit';
 import { type Exchange, exchangeOf } from '../../contracts/exchange.js';
 import { isFirstChoice } from '../../contracts/route.js';
 import { asksForStream } from '../../contracts/stream-only.js';
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { rotationsOfChat } from './chat-members.js';
 import { mayHaveFailedAtProvider, modelOfChat, reachableProvidersOf } from './chats.js';
@@ -33,7 +33,7 @@ function completionsIfAllTestsServed(view: RunView, provider: string): readonly 
   const [withheld, sent] = partition(chats, ({ http, lost }) => http === undefined && lost === undefined);
   if (sent.some(mayHaveFailedAtProvider)) return [];
   const isCompletedByProvider = (chat: Exchange): boolean => isCompleted(chat) && provenResponderOf(view, chat) === provider;
-  const chatsByTest = groupedBy(
+  const chatsByTest = mapByKnownKey(
     [...sent.filter(isCompleted), ...withheld],
     (chat) => chat.request.chat?.declared?.call ?? modelOfChat(chat),
   );

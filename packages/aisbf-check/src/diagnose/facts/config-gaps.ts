@@ -1,5 +1,5 @@
-import { groupBy } from 'es-toolkit';
-import { directChatsOn, isPassedCase, unique } from '../../judge/result-queries.js';
+import { groupBy, uniq } from 'es-toolkit';
+import { directChatsOn, isPassedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import {
   type ConfigItem,
@@ -110,8 +110,8 @@ function gapOfItem(view: RunView, absences: readonly Absence[]): ConfigGap | und
   return {
     items: [{ ...item, isEmpty }],
     having: listingsWithItem.map(({ node }) => node),
-    lacking: unique(absences.map(({ node }) => node)),
-    routes: unique(absences.flatMap(({ route }) => route ?? [])),
+    lacking: uniq(absences.map(({ node }) => node)),
+    routes: uniq(absences.flatMap(({ route }) => route ?? [])),
     emptyKind: absences[0]?.emptyKind,
   };
 }
@@ -119,6 +119,6 @@ function gapOfItem(view: RunView, absences: readonly Absence[]): ConfigGap | und
 function mergeGaps(gaps: readonly ConfigGap[]): ConfigGap | undefined {
   const [first] = gaps;
   const items = gaps.flatMap((gap) => gap.items);
-  const routes = unique(gaps.flatMap((gap) => gap.routes));
+  const routes = uniq(gaps.flatMap((gap) => gap.routes));
   return first && { ...first, items, routes };
 }

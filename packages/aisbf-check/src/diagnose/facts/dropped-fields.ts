@@ -1,7 +1,6 @@
-import { escapeRegExp, isNil, isPlainObject, omitBy } from 'es-toolkit';
+import { escapeRegExp, isNil, isPlainObject, omitBy, uniq } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { droppedFields, droppedMessageFields } from '../../contracts/release-limits.js';
-import { unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import { reachableProvidersOf } from './chats.js';
@@ -54,5 +53,5 @@ export function droppedFieldsNamedBy(view: RunView, chat: Exchange, errorText: s
 /** Does the same for the errors of these chats. An error that a node wrote itself is about the request as the application sent it. */
 export function droppedFieldsNamedIn(view: RunView, errors: readonly Exchange[]): readonly string[] {
   const ofProviders = errors.filter(({ reading }) => reading.author === 'provider');
-  return unique(ofProviders.flatMap((error) => droppedFieldsNamedBy(view, error, errorFieldsOf(error).text)));
+  return uniq(ofProviders.flatMap((error) => droppedFieldsNamedBy(view, error, errorFieldsOf(error).text)));
 }

@@ -1,7 +1,7 @@
 import { maxBy } from 'es-toolkit';
 import { innermostMessage } from '../../contracts/error-message.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import { groupedBy, hasCode } from '../../judge/result-queries.js';
+import { hasCode, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { shortenInMiddle } from '../../model/shortened.js';
 import { decisiveExchange } from './exchanges.js';
@@ -45,7 +45,7 @@ export function mostFrequentResponse(
   exchanges: readonly ExchangeWithResponse[],
 ): (QuotedResponse & { readonly count: number }) | undefined {
   const preferred = majorityErrorClass(exchanges)?.errors ?? exchanges;
-  const groups = groupedBy(preferred.map(quote), responseKey);
+  const groups = mapByKnownKey(preferred.map(quote), responseKey);
   const largestGroup = maxBy([...groups.values()], (group) => group.length) ?? [];
   const [response] = largestGroup;
   return response && { ...response, count: largestGroup.length };

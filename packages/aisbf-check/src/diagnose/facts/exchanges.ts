@@ -1,6 +1,6 @@
 import { type Author, showsAuthor } from '../../contracts/author.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation } from '../../model/observation.js';
@@ -23,7 +23,7 @@ function attributableExchanges(observations: Iterable<Observation>): readonly Ex
 
 const exchangesByTarget = memoizePerObject((view: RunView) => {
   const oldestFirst = attributableExchanges(view.responses.all()).toSorted((a, b) => a.fromMs - b.fromMs);
-  return groupedBy(oldestFirst, ({ request }) => destinationName(request.to));
+  return mapByKnownKey(oldestFirst, ({ request }) => destinationName(request.to));
 });
 
 /** Returns the attributable responses from a target (a node id or `balancer`), in the order of their requests. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Exchange } from '../../contracts/exchange.js';
-import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
+import { isPassedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -81,10 +81,10 @@ function requestSignature({ method, path, bearer, chat, body, bodyBytes, headers
 }
 
 const groupByAddress = (exchanges: readonly Exchange[]): ExchangesByAddress =>
-  groupedBy(exchanges, ({ request }) => destinationName(request.to));
+  mapByKnownKey(exchanges, ({ request }) => destinationName(request.to));
 
 const exchangesBySignature = memoizePerObject((view: RunView): ReadonlyMap<string, ExchangesByAddress> => {
-  const groups = groupedBy(sentExchanges(view), ({ request }) => requestSignature(request));
+  const groups = mapByKnownKey(sentExchanges(view), ({ request }) => requestSignature(request));
   return new Map([...groups].map(([signature, exchanges]) => [signature, groupByAddress(exchanges)]));
 });
 

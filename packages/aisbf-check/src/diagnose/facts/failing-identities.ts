@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
-import { directChats, isConclusive, isPassedCase, isUser, providersOf, unique } from '../../judge/result-queries.js';
+import { directChats, isConclusive, isPassedCase, isUser, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -33,7 +34,7 @@ export const alwaysFailingIdentities = memoizePerObject((view: RunView): Readonl
   return new Set(usersFailAsGroup ? [...failingUsers, ...failingWithSeveralProviders] : failingWithSeveralProviders);
 });
 
-const identitiesOf = (chats: readonly JudgedCase[]): readonly string[] => unique(chats.flatMap(({ test }) => test.identity ?? []));
+const identitiesOf = (chats: readonly JudgedCase[]): readonly string[] => uniq(chats.flatMap(({ test }) => test.identity ?? []));
 
 const chatsSentBy = (identities: readonly string[], chats: readonly JudgedCase[]): readonly JudgedCase[] =>
   chats.filter(({ test }) => identities.includes(test.identity ?? ''));

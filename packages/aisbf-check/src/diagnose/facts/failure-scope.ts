@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import { isFailedCase, isPassedCase, unique } from '../../judge/result-queries.js';
+import { isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -32,7 +33,7 @@ export function scopeOfErrors(
 
   /** Returns the value of a property if all errors share it, and no success has it. */
   function valueOnlyInErrors<Value>(propertyOf: (request: HttpRequest) => Value): Value | undefined {
-    const [value, ...otherValues] = unique(errors.map(({ request }) => propertyOf(request)));
+    const [value, ...otherValues] = uniq(errors.map(({ request }) => propertyOf(request)));
     if (otherValues.length > 0) return undefined;
     return successes.some(({ request }) => propertyOf(request) === value) ? undefined : value;
   }

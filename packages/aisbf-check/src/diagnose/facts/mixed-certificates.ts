@@ -1,4 +1,4 @@
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import type { Outcome } from '../../model/observation.js';
@@ -40,7 +40,7 @@ const hasSoundHandshake = (view: RunView, name: string): boolean =>
 /** The check `tls` inspects one handshake for each address, so it may miss a bad instance that other requests reach. */
 export function mixedAddresses(view: RunView): readonly MixedAddress[] {
   if (!sentExchanges(view).some(({ lost }) => lost === 'tls')) return [];
-  return [...groupedBy(sentExchanges(view), ({ request }) => destinationName(request.to))].flatMap(([name, exchanges]) => {
+  return [...mapByKnownKey(sentExchanges(view), ({ request }) => destinationName(request.to))].flatMap(([name, exchanges]) => {
     const [first, ...others] = exchanges.flatMap(({ request: { key } }) => rejectionsOf(key, view.responses.get(key)?.outcome));
     const to = exchanges[0]?.request.to;
     if (first === undefined || to === undefined) return [];

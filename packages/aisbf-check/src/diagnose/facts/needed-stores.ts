@@ -1,4 +1,5 @@
-import { isUser, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { isUser } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathOf } from '../../model/path.js';
 
@@ -52,7 +53,7 @@ export function neededStores(view: RunView, { test, result }: JudgedCase): Neede
   const componentsOnPath = requests.flatMap((request) => pathOf(request));
   const probedStores = componentsOnPath.filter(({ kind }) => kind === 'store').map(({ id }) => id);
   return {
-    byCheck: unique(testedStore === undefined ? probedStores : [testedStore, ...probedStores]),
+    byCheck: uniq(testedStore === undefined ? probedStores : [testedStore, ...probedStores]),
     byToken: isInDatabase(view, test.identity) ? ['mysql'] : [],
   };
 }

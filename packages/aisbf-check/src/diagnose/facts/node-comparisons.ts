@@ -1,14 +1,14 @@
+import { uniq } from 'es-toolkit';
 import {
   failsWithSameCode,
-  groupedBy,
   isChat,
   isFailedCase,
   isPassedCase,
+  mapByKnownKey,
   probedNodesOf,
   providersOf,
   sameChatOnEachNode,
   servingNodeOf,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -23,7 +23,7 @@ import { areNodeSpecificFailures } from './partial-failures.js';
 /** The key is equal for the same test case on any node, and through the balancer. `part` tells the tests of one check apart. */
 const keyWithoutNode = ({ test: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
-const directCasesByKey = memoizePerObject((view: RunView) => groupedBy(view.cases.filter(isDirect), keyWithoutNode));
+const directCasesByKey = memoizePerObject((view: RunView) => mapByKnownKey(view.cases.filter(isDirect), keyWithoutNode));
 
 /**
  * Returns the test cases that test the same thing directly on a node. A direct test case is itself among them.
@@ -104,5 +104,5 @@ export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]
 /** True if the test cases reached more than one provider. A route that may choose among several proves nothing, and is ignored. */
 export function spanSeveralProviders(cases: readonly JudgedCase[]): boolean {
   const certainProviders = cases.map(providersOf).filter((providers) => providers.length === 1);
-  return unique(certainProviders.flat()).length > 1;
+  return uniq(certainProviders.flat()).length > 1;
 }

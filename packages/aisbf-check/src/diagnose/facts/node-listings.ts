@@ -1,8 +1,9 @@
+import { uniq } from 'es-toolkit';
 import type { Contract } from '../../contracts/contract.js';
 import { emptyAutoselects, hasNoProviders, rotationPath, rotationsListedEmpty } from '../../contracts/empty-routes.js';
 import { responseView } from '../../contracts/http-response.js';
 import { rootSchema } from '../../contracts/schemas.js';
-import { directChatsOn, failedWith, groupedBy, isPassedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { directChatsOn, failedWith, isPassedCase, mapByKnownKey, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './exchanges.js';
@@ -64,8 +65,8 @@ export const providerTypes = memoizePerObject((view: RunView): ReadonlyMap<strin
   const { contract } = view.ctx;
   const listed = probedNodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
   const types = new Map<string, string>();
-  for (const [provider, entries] of groupedBy(listed, ([id]) => id)) {
-    const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
+  for (const [provider, entries] of mapByKnownKey(listed, ([id]) => id)) {
+    const [type, otherType] = uniq(entries.map(([, entry]) => entry.type));
     if (type !== undefined && otherType === undefined) types.set(provider, type);
   }
   return types;

@@ -4,9 +4,9 @@ import {
   directCasesOn,
   directChatsOn,
   failedWith,
-  groupedBy,
   healthCases,
   isPassedCase,
+  mapByKnownKey,
   probedNodesOf,
   sameChatOnEachNode,
 } from '../../judge/result-queries.js';
@@ -94,7 +94,7 @@ const hasCompleted = ({ reading }: Exchange): boolean => reading.meaning.code ==
 
 const chatsByNode = memoizePerObject((view: RunView) => {
   const chats = sentExchanges(view).filter(({ request }) => request.chat !== undefined);
-  return groupedBy(chats, ({ request: { to } }) => (to.kind === 'node' ? to.id : undefined));
+  return mapByKnownKey(chats, ({ request: { to } }) => (to.kind === 'node' ? to.id : undefined));
 });
 
 const recordedChatsTo = (view: RunView, node: string): readonly Exchange[] => chatsByNode(view).get(node) ?? [];

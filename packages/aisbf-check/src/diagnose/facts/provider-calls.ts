@@ -1,7 +1,8 @@
+import { uniq } from 'es-toolkit';
 import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { REPEATED_CONTROL } from '../../engine/chat/controls.js';
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -34,7 +35,7 @@ function isDirectCall(call: ExchangeWithResponse): boolean {
 const callsByProvider = memoizePerObject((view: RunView) => {
   const workingNodes = view.ctx.cluster.nodes.filter(({ id }) => !brokenNodes(view).has(id));
   const exchanges = workingNodes.flatMap(({ id }) => exchangesWith(view, id));
-  return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
+  return mapByKnownKey(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });
 
 /** Returns the chats that were addressed to this provider, and got a response. It skips a node that is itself the cause of all its failed chats. */
@@ -47,7 +48,7 @@ export const failedCallsTo = (view: RunView, provider: string): readonly Exchang
 
 /** Returns the provider's HTTP status if all these failures quote the same one. */
 export function commonStatusOf(failures: readonly Exchange[]): number | undefined {
-  const [status, ...others] = unique(failures.map(providerStatusOf));
+  const [status, ...others] = uniq(failures.map(providerStatusOf));
   return status !== 0 && others.length === 0 ? status : undefined;
 }
 
@@ -60,7 +61,7 @@ const PERMANENT_CAUSES = ['quota', 'model', 'not-found', 'credentials', 'forbidd
  * Two failures with the code `insufficient_quota` give `quota`. If one of them were a timeout, the result would be undefined.
  */
 export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number] | undefined {
-  const [errorClass, ...others] = unique(failures.map(errorFieldsOf).map(classifyError));
+  const [errorClass, ...others] = uniq(failures.map(errorFieldsOf).map(classifyError));
   if (others.length > 0) return undefined;
   return PERMANENT_CAUSES.find((cause) => cause === errorClass);
 }

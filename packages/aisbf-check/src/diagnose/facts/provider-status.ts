@@ -1,4 +1,5 @@
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import { type Control, type ProviderCode, targetKey } from './controls.js';
 
 /** Where one provider works and where it fails, according to its controls: the chats that called it directly through one node. */
@@ -19,7 +20,7 @@ const failureCodeOf = ({ outcome }: Control): ProviderCode | undefined => (typeo
 
 const isFailure = (control: Control): boolean => failureCodeOf(control) !== undefined;
 
-const nodesOf = (controls: readonly Control[]): readonly string[] => unique(controls.map(({ node }) => node));
+const nodesOf = (controls: readonly Control[]): readonly string[] => uniq(controls.map(({ node }) => node));
 
 /**
  * Sums up the controls of each provider. One success on a node outweighs any failures there.
@@ -28,7 +29,7 @@ const nodesOf = (controls: readonly Control[]): readonly string[] => unique(cont
  * Beta fails once and then completes on aisbf-1, and only fails on aisbf-3. Its status has `working: ['aisbf-1'], failing: ['aisbf-3']`.
  */
 export function providerStatuses(controls: readonly Control[]): readonly ProviderStatus[] {
-  const controlsByProvider = groupedBy(controls, ({ provider }) => provider);
+  const controlsByProvider = mapByKnownKey(controls, ({ provider }) => provider);
   return [...controlsByProvider].map(([provider, providerControls]) => {
     const working = nodesOf(providerControls.filter(({ outcome }) => outcome === 'ok'));
     const cooling = nodesOf(providerControls.filter(({ outcome }) => outcome === 'cooldown'));

@@ -1,5 +1,5 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import { groupedBy, isUser } from '../../judge/result-queries.js';
+import { isUser, mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { exchangesWith } from './exchanges.js';
 
@@ -26,7 +26,7 @@ export function rejectsUsersByPath(view: RunView, node: string): boolean {
 
 /** Groups the requests that carried a user's token by method, path and user. */
 function identicalUserRequestsTo(view: RunView, node: string): readonly (readonly ExchangeWithResponse[])[] {
-  const groups = groupedBy(exchangesWith(view, node), ({ request: { method, path, bearer } }) => {
+  const groups = mapByKnownKey(exchangesWith(view, node), ({ request: { method, path, bearer } }) => {
     if (bearer.kind !== 'identity' || !isUser(view, bearer.id)) return undefined;
     return JSON.stringify([method, path, bearer.id]);
   });

@@ -1,7 +1,7 @@
-import { isSubset, without } from 'es-toolkit';
+import { isSubset, uniq, without } from 'es-toolkit';
 import { resolveRoute } from '../../contracts/route.js';
 import { providerRoutingKind } from '../../engine/probes/chat.js';
-import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
+import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { chatsOf } from './chats.js';
 import { nodeListings } from './node-listings.js';
@@ -52,7 +52,7 @@ export function routesWithoutProvider(view: RunView, broken: ReadonlySet<string>
     return responders.length > 0 && responders.every((provider) => broken.has(provider));
   };
   const chats = directChats(view).filter(hasOnlyBrokenProviders);
-  return unique(chats.flatMap(({ test }) => test.route ?? []));
+  return uniq(chats.flatMap(({ test }) => test.route ?? []));
 }
 
 /**

@@ -1,11 +1,10 @@
-import { difference, isPlainObject } from 'es-toolkit';
+import { difference, isPlainObject, uniq } from 'es-toolkit';
 import { errorTextIn, quotedField } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { providerErrorIn } from '../../contracts/provider-error.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { storeReplyIn } from '../../contracts/store-errors.js';
-import { unique } from '../../judge/result-queries.js';
 import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../model/error-classes.js';
 
 // A node usually reports the error of a provider or a store with status 500, and quotes the original error in its message.
@@ -94,7 +93,7 @@ export function majorityErrorClass<Failure extends Exchange>(
   const reasons = errors.map(reasonOf);
   const countedReasons = reasons.filter((reason) => reason !== 'vague');
   const countOf = (wanted: Reason): number => countedReasons.filter((reason) => reason === wanted).length;
-  const majority = unique(countedReasons).find((reason) => countOf(reason) > countedReasons.length / 2);
+  const majority = uniq(countedReasons).find((reason) => countOf(reason) > countedReasons.length / 2);
   if (majority === undefined || majority === 'no-error') return undefined;
   return { id: majority, errors: errors.filter((_, index) => reasons[index] === majority) };
 }

@@ -4,10 +4,10 @@ import {
   dataString,
   failedWith,
   failsWith,
-  groupedBy,
   hasCode,
   hasErrorClass,
   isOfCheck,
+  mapByKnownKey,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { classifyError, knownStoreError } from '../../model/error-classes.js';
@@ -65,7 +65,7 @@ export const isMysqlServing = memoizePerObject((view: RunView): boolean =>
  */
 export const isMysqlIntermittent = memoizePerObject((view: RunView): boolean => {
   const requestsNeedingMysql = requestSeriesOfComponent(view, 'store', 'mysql')?.samples ?? [];
-  const attemptsByRequest = groupedBy(requestsNeedingMysql, ({ exchange }) => {
+  const attemptsByRequest = mapByKnownKey(requestsNeedingMysql, ({ exchange }) => {
     if (exchange?.request.method !== 'GET') return undefined;
     // `factors` has the node and the caller, so the same path on another node is another request.
     return JSON.stringify([exchange.request.path, exchange.request.factors]);

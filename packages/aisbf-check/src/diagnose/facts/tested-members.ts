@@ -1,22 +1,22 @@
-import { difference } from 'es-toolkit';
-import { dataObject, dataStrings, unique } from '../../judge/result-queries.js';
+import { difference, uniq } from 'es-toolkit';
+import { dataObject, dataStrings } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { providerOfMember } from '../../model/member-result.js';
 
 // A run sends the chat of a test to each member that takes turns, directly or by repeats through the route.
 
 const membersIn = (tests: readonly JudgedCase[], list: 'rightMembers' | 'wrongMembers'): readonly string[] =>
-  unique(tests.flatMap((test) => dataStrings(test, list)));
+  uniq(tests.flatMap((test) => dataStrings(test, list)));
 
 export const wrongMembersOf = (tests: readonly JudgedCase[]): readonly string[] => membersIn(tests, 'wrongMembers');
 
 export const providersOfRightMembers = (tests: readonly JudgedCase[]): readonly string[] =>
-  unique(membersIn(tests, 'rightMembers').map(providerOfMember));
+  uniq(membersIn(tests, 'rightMembers').map(providerOfMember));
 
 /** Returns the providers of the members that were wrong in all of these tests. Another member must have been right, as a control. */
 export function providersOfWrongMembers(tests: readonly JudgedCase[]): readonly string[] {
   const right = membersIn(tests, 'rightMembers');
-  return right.length === 0 ? [] : unique(difference(wrongMembersOf(tests), right).map(providerOfMember));
+  return right.length === 0 ? [] : uniq(difference(wrongMembersOf(tests), right).map(providerOfMember));
 }
 
 /** Names the provider and the model of each member that these tests failed with. */

@@ -1,7 +1,7 @@
-import { minBy, partition } from 'es-toolkit';
+import { minBy, partition, uniq } from 'es-toolkit';
 import { clientRateLimitIn } from '../../contracts/client-limits.js';
 import type { Exchange } from '../../contracts/exchange.js';
-import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey, unique } from '../../judge/result-queries.js';
+import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { plural } from '../../model/plural.js';
@@ -84,7 +84,7 @@ function acceptedBeforeLimit({ view }: Match): number {
 }
 
 function limitedCallers({ view, failures }: Match): string {
-  const [identity, ...others] = unique(failures.map((failure) => decisiveExchange(view, failure)?.request.factors.identity));
+  const [identity, ...others] = uniq(failures.map((failure) => decisiveExchange(view, failure)?.request.factors.identity));
   return identity === undefined || others.length > 0 ? 'requests' : `the token of "${identity}"`;
 }
 

@@ -1,8 +1,8 @@
-import { intersection, isSubset } from 'es-toolkit';
-import { inventoryRowsOf } from '../../changes/sources.js';
+import { intersection, isSubset, uniq } from 'es-toolkit';
 import { probedNodes } from '../../engine/nodes.js';
-import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
+import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { inventoryRowsOf } from '../../judge/sql-rows.js';
 import type { Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
@@ -28,7 +28,7 @@ function calledItem({ test }: JudgedCase, view: RunView): string | undefined {
 }
 
 const missingMembers = ({ view, failures }: Match): string =>
-  joinNamesShort(unique(failures.flatMap((failure) => missingMemberOf(view, failure) ?? [])).map((name) => `"${name}"`));
+  joinNamesShort(uniq(failures.flatMap((failure) => missingMemberOf(view, failure) ?? [])).map((name) => `"${name}"`));
 
 const calledItems = ({ view, failures }: Match): readonly ConfigItem[] =>
   declaredItems(view).flatMap(({ route, item }) => (failures.some(({ test }) => test.route === route) ? item : []));
@@ -43,7 +43,7 @@ function privateOwners(match: Match): readonly string[] {
   const rows = calledItems(match).flatMap(
     ({ kind, id }) => inventoryRowsOf(match.view, `user-${kind}s`)?.filter((row) => row[`${kind}_id`] === id) ?? [],
   );
-  return unique(rows.map((row) => String(row['username'])));
+  return uniq(rows.map((row) => String(row['username'])));
 }
 
 const factsOfListedRoute = (match: Match) => [
@@ -59,7 +59,7 @@ const areRefusedAdmins = (match: Match): boolean => isListed(match) && match.fai
 const passedChats = ({ cases }: Match): readonly JudgedCase[] =>
   cases.filter((judged) => isOfCheck(judged, 'route-matrix') && judged.test.entry === 'direct' && isPassedCase(judged));
 
-const callersOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap(({ test }) => test.identity ?? []));
+const callersOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap(({ test }) => test.identity ?? []));
 
 /** If the route works for other callers, it is a suspect only together with those for whom it fails. */
 const routesAndCallers = (match: Match): readonly Suspect[] =>
@@ -101,7 +101,7 @@ export const routeMissing = {
     asked: ({ nodes }) => joinNamesShort(nodes),
     adminAdvice: ({ failures }) => grantedPermissionAdvice(identityNames(failures), 'role admin'),
     remedy: ({ view, failures }) =>
-      unique(failures.flatMap((chat) => marketReferenceOf(view, chat) ?? []).map(marketReferenceRemedy)).join(' '),
+      uniq(failures.flatMap((chat) => marketReferenceOf(view, chat) ?? []).map(marketReferenceRemedy)).join(' '),
   },
   variants: {
     'saved-as-own': {
@@ -188,7 +188,7 @@ const routesOfEmptyKinds = memoizePerObject((view: RunView) =>
 
 const needsEmptyKind = ({ test }: JudgedCase, view: RunView): boolean => routesOfEmptyKinds(view).some(({ route }) => route === test.route);
 
-const emptyKinds = ({ view }: Match) => unique(routesOfEmptyKinds(view).flatMap(({ kinds }) => kinds));
+const emptyKinds = ({ view }: Match) => uniq(routesOfEmptyKinds(view).flatMap(({ kinds }) => kinds));
 
 export const configurationEmpty = {
   id: 'configuration-empty',
@@ -212,7 +212,7 @@ export const configurationEmpty = {
     when(match) {
       const { view, cases } = match;
       // The finding `route-missing` is a better fit if only 1 rotation or autoselect is affected.
-      const affectedItems = unique(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
+      const affectedItems = uniq(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
       const someRouteWorks = cases.some((testCase) => isChat(testCase) && isPassedCase(testCase) && needsEmptyKind(testCase, view));
       return !someRouteWorks && (affectedItems.length > 1 || emptyKinds(match).includes('provider'));
     },

@@ -1,4 +1,5 @@
-import { dataFlag, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { dataFlag } from '../../judge/result-queries.js';
 import { factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../phrases/fact-text.js';
 import { showCertificateCommand } from '../phrases/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
@@ -14,7 +15,7 @@ const COMPARE_INSTANCES =
 
 function offeredVersions({ failures }: Match): readonly string[] {
   const descriptions = failures.map((judged) => factIfDefined`${judged.test.node} offers ${joinDistinct(judged, 'value')}`);
-  return unique(descriptions.filter((description) => description !== undefined));
+  return uniq(descriptions.filter((description) => description !== undefined));
 }
 
 const inspectCertificate = ({ view, failures: [firstFailure] }: Match): string | undefined =>

@@ -1,4 +1,5 @@
-import { type DataField, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { type DataField } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import { plural } from '../../model/plural.js';
@@ -20,7 +21,7 @@ export const factIf = (condition: boolean, line: string | undefined): string | u
 export const noFacts = (): readonly string[] => [];
 
 export const firstDistinctLines = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
-  unique(lines.filter((line) => line !== undefined)).slice(0, limit);
+  uniq(lines.filter((line) => line !== undefined)).slice(0, limit);
 
 function valuesIn(cases: Cases, source: Source): readonly Json[] {
   const read = (testCase: JudgedCase) => (typeof source === 'string' ? testCase.result.data[source] : source(testCase));
@@ -33,7 +34,7 @@ function itemsOf(value: Json): readonly string[] {
   return isJsonObject(value) ? Object.entries(value).map(([key, inner]) => `${key} (${itemsOf(inner).join(', ')})`) : [String(value)];
 }
 
-export const distinctValues = (cases: Cases, source: Source): readonly string[] => unique(itemsOf(valuesIn(cases, source)));
+export const distinctValues = (cases: Cases, source: Source): readonly string[] => uniq(itemsOf(valuesIn(cases, source)));
 
 /** The distinct values: `a, b, c`. */
 export function joinDistinct(cases: Cases, source: Source, separator = ', '): string | undefined {
@@ -79,7 +80,7 @@ export const nodeNames = (cases: Cases): string | undefined => joinDistinctWithA
 
 export const identityNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ test }) => test.identity);
 
-export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ result }) => result.reason));
+export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.map(({ result }) => result.reason));
 
 /** Supplies a `{placeholder}` in the texts of a finding. */
 export const listFromFailures =

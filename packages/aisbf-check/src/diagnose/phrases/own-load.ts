@@ -1,6 +1,5 @@
-import { minBy, partition } from 'es-toolkit';
+import { minBy, partition, uniq } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
-import { unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { plural } from '../../model/plural.js';
@@ -32,6 +31,6 @@ function ownLoadFact(view: RunView, provider: string): string | undefined {
 export function ownLoadFacts(view: RunView, suspects: readonly Suspect[], tests: readonly JudgedCase[] = []): readonly string[] {
   const suspected = suspects.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
   const limitedChats = tests.flatMap((test) => decisiveChat(view, test) ?? []).filter(isRateLimited);
-  const providers = suspected.length > 0 ? suspected : unique(limitedChats.flatMap((chat) => possibleRespondersOf(view, chat)));
+  const providers = suspected.length > 0 ? suspected : uniq(limitedChats.flatMap((chat) => possibleRespondersOf(view, chat)));
   return providers.flatMap((provider) => ownLoadFact(view, provider) ?? []).slice(0, MAX_PROVIDERS);
 }

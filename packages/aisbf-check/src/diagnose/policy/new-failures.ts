@@ -1,5 +1,5 @@
 import { memoize, uniq } from 'es-toolkit';
-import { groupedBy, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
+import { isFailedCase, isPassedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -10,7 +10,7 @@ import { isUnrelatedToCluster } from '../facts/missing-results.js';
 /** Names a test without its target. */
 const testOf = ({ test }: JudgedCase): string => caseKeyBy(['check', 'identity', 'route', 'part'], test);
 
-const casesByTest = memoizePerObject((view: RunView) => groupedBy(view.cases, testOf));
+const casesByTest = memoizePerObject((view: RunView) => mapByKnownKey(view.cases, testOf));
 
 /** Which of a broken provider's chats fail, and which are then not sent, differs from run to run. So both count. */
 function isBroken(view: RunView, testCase: JudgedCase): boolean {
@@ -37,7 +37,7 @@ export function newFailuresOf(view: RunView, finding: Finding, cases: readonly J
     const allBroken = earlier.cases.filter((testCase) => isBroken(earlier, testCase));
     return countNodesAt(view, failures, place) <= countNodesAt(earlier, allBroken, place);
   });
-  return [...groupedBy(failures, testOf)].flatMap(([test, ofTest]) => {
+  return [...mapByKnownKey(failures, testOf)].flatMap(([test, ofTest]) => {
     const before = casesByTest(earlier).get(test) ?? [];
     const broken = before.filter((testCase) => isBroken(earlier, testCase));
     const wasBroken = broken.length > 0;

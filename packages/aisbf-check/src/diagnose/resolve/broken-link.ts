@@ -1,4 +1,5 @@
-import { casesWithIds, hasCode, isConclusive, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesWithIds, hasCode, isConclusive } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
@@ -73,7 +74,7 @@ export function blameLinkIfReachable(claim: Claim, view: VantageView, otherVanta
   return makeClaim(claim.rule, {
     finding: brokenLinkFinding(claim, view.vantage),
     suspects: [...farEnd, { factor: 'vantage', level: view.vantage }],
-    facts: [`the same tests got responses from ${unique(workingVantages).join(', ')}`, ...facts],
+    facts: [`the same tests got responses from ${uniq(workingVantages).join(', ')}`, ...facts],
     next,
     explains: explained,
   });

@@ -1,5 +1,5 @@
-import { maxBy } from 'es-toolkit';
-import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import { maxBy, uniq } from 'es-toolkit';
+import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { FactorName } from '../../model/finding.js';
@@ -35,7 +35,7 @@ export const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => ne
 /** Adds lines to the evidence that the report prints. */
 export const withFacts = (claim: Claim, ...facts: readonly string[]): Claim => ({
   ...claim,
-  finding: { ...claim.finding, facts: unique([...claim.finding.facts, ...facts]) },
+  finding: { ...claim.finding, facts: uniq([...claim.finding.facts, ...facts]) },
 });
 
 /** Marks a claim as uncertain. Each rival is another set of suspects that would explain the same failures. */

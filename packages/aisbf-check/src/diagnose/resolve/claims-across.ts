@@ -1,4 +1,5 @@
-import { casesWithIds, groupedBy, isConclusive, isFailedCase, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesWithIds, isConclusive, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
@@ -25,7 +26,7 @@ export function claimsAcrossVantages(
     const others = vantages.filter((other) => other !== view);
     return claimsFrom(view).map((claim) => ({ view, claim: blameLinkIfReachable(claim, view, others) ?? claim }));
   });
-  const groups = groupedBy(vantageClaims, ({ claim: { finding } }) => `${finding.id}: ${suspectsName(finding.culprits)}`);
+  const groups = mapByKnownKey(vantageClaims, ({ claim: { finding } }) => `${finding.id}: ${suspectsName(finding.culprits)}`);
   return [...groups.values()].flatMap((equalClaims) => mergeClaims(equalClaims, vantages) ?? []);
 }
 
@@ -43,7 +44,7 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
   if (blamesLinkAlready || passingVantages.length === 0) return merged;
 
   const { finding } = merged;
-  const failingVantages = unique(equalClaims.map(({ view }) => view.vantage));
+  const failingVantages = uniq(equalClaims.map(({ view }) => view.vantage));
   const rival: readonly Suspect[] = failingVantages.map((name) => ({ factor: 'vantage', level: name }));
   return {
     ...merged,

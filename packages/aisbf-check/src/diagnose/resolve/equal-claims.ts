@@ -1,5 +1,5 @@
-import { isEqual, omit, partition, uniqWith } from 'es-toolkit';
-import { dataString, groupedBy, unique } from '../../judge/result-queries.js';
+import { isEqual, omit, partition, uniq, uniqWith } from 'es-toolkit';
+import { dataString, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
@@ -32,7 +32,7 @@ export const mergeEqualClaims: ReviseClaims = (view, proposed) => {
   if (proposed.length < 2) return proposed;
   let claims = proposed;
   for (const kind of MERGED_KINDS) {
-    const groups = groupedBy(claims, (claim) => (isMergeable(view, claim, kind) ? comparisonKeyOf(view, claim, kind) : undefined));
+    const groups = mapByKnownKey(claims, (claim) => (isMergeable(view, claim, kind) ? comparisonKeyOf(view, claim, kind) : undefined));
     for (const [first, ...others] of groups.values()) {
       if (first !== undefined && others.length > 0) claims = replacing(claims, [first, ...others], mergeClaims(first, others, kind));
     }
@@ -54,7 +54,7 @@ function serverErrorsOf(view: RunView, claim: Claim): readonly string[] | undefi
   const chats = failures.flatMap((failure) => decisiveChat(view, failure) ?? []);
   const serverErrors = chats.filter(({ reading }) => (reading.status ?? 0) >= 500);
   if (serverErrors.length < failures.length) return undefined;
-  return unique(serverErrors.map((chat) => `${modelOfChat(chat)} ${errorKeyOf(chat)}`)).toSorted();
+  return uniq(serverErrors.map((chat) => `${modelOfChat(chat)} ${errorKeyOf(chat)}`)).toSorted();
 }
 
 /** Returns a key that is the same for claims which differ only in their suspects of this kind, and in measured numbers. */
@@ -99,15 +99,15 @@ function responsesOf(view: RunView, failures: readonly JudgedCase[]): readonly s
     if (error !== undefined) return `${error.http.status} ${withoutIds(errorTextOf(error))}`;
     return withoutIds(dataString(failure, 'received') ?? failure.result.code);
   });
-  return unique(responses).toSorted();
+  return uniq(responses).toSorted();
 }
 
 const resultCodesOf = (failures: readonly JudgedCase[]): readonly string[] =>
-  unique(failures.map(({ test, result }) => `${test.check} ${result.code}`)).toSorted();
+  uniq(failures.map(({ test, result }) => `${test.check} ${result.code}`)).toSorted();
 
 function settingValuesOf(failures: readonly JudgedCase[]): readonly string[] {
   const values = failures.map(({ result }) => result.data['value']).filter((value) => value !== undefined);
-  return unique(values.map((value) => JSON.stringify(value)));
+  return uniq(values.map((value) => JSON.stringify(value)));
 }
 
 /**
@@ -129,6 +129,6 @@ function mergeClaims(first: Claim, others: readonly Claim[], kind: FactorName): 
       rivals: uniqWith(rivals, isEqual),
     },
     explains: [...explainedBy(parts)],
-    restsOn: unique(parts.flatMap(evidenceIdsOf)),
+    restsOn: uniq(parts.flatMap(evidenceIdsOf)),
   };
 }

@@ -1,4 +1,4 @@
-import { unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
 import type { RunView } from '../../judge/run-view.js';
 import { type Control, providerControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
@@ -49,5 +49,5 @@ function providersFailingDirectChats(view: RunView): readonly string[] {
   );
   const mayHaveQueued = (failure: Control): boolean =>
     isLate(failure) && failures.some((other) => other.provider !== failure.provider && isLate(other));
-  return unique(failures.filter((failure) => !mayHaveQueued(failure)).map(({ provider }) => provider)).toSorted();
+  return uniq(failures.filter((failure) => !mayHaveQueued(failure)).map(({ provider }) => provider)).toSorted();
 }

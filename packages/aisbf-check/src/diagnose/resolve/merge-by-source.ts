@@ -1,5 +1,5 @@
-import { countBy, maxBy, partition } from 'es-toolkit';
-import { casesWithIds, didNotPass, isFailedCase, unique } from '../../judge/result-queries.js';
+import { countBy, maxBy, partition, uniq } from 'es-toolkit';
+import { casesWithIds, didNotPass, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { failureOriginsIn } from '../../patterns/failure-origins.js';
@@ -44,7 +44,7 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: So
   // Third, give it their test cases, and the affected ones that are left.
   const explainedByOthers = explainedBy(otherClaims);
   const unexplainedIds = [...affectedIds].filter((id) => !explainedByOthers.has(id));
-  const explains = unique([...explainedBy(claimsToMerge), ...unexplainedIds]);
+  const explains = uniq([...explainedBy(claimsToMerge), ...unexplainedIds]);
   const merged = { ...(sourceClaim ?? claimThatRequestsFail(source)), explains, replaced: claimsToMerge };
   // A new claim comes last, and an existing one keeps its position.
   if (sourceClaim === undefined) return [...otherClaims, merged];

@@ -47,10 +47,10 @@ export interface Pass {
 
 /**
  * The passes run in three stages, because each stage sees the run differently. `choose` and `locate` see the chat of a spec
- * as an ordinary call of its route, and only `settle` sees the spec itself. `choose` also lacks the test cases that would mislead
+ * as an ordinary call of its route, and only `correct` sees the spec itself. `choose` also lacks the test cases that would mislead
  * the rules, such as those that failed on a wrong URL path in the user's file.
  */
-export type Passes = Readonly<Record<'choose' | 'locate' | 'settle', readonly Pass[]>>;
+export type Passes = Readonly<Record<'choose' | 'locate' | 'correct', readonly Pass[]>>;
 
 /** Reports the chats that exceeded a limit of time or cost, if no claim explains them. */
 const addExceededLimits: ReviseClaims = (view, claims) => [...claims, ...claimsForExceededLimits(view, explainedBy(claims))];
@@ -101,7 +101,7 @@ export const PASSES: Passes = {
     { name: 'route-severity', run: raiseSeverityForRoutes },
   ],
   // The third stage completes the list, and then corrects it.
-  settle: [
+  correct: [
     // These account for failed specs, and for tests that were skipped or flaky.
     { name: 'attach-specs', run: attachSpecsToClaims },
     { name: 'failed-specs', run: addFailedSpecs },

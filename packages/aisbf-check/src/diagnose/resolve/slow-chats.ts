@@ -1,5 +1,5 @@
-import { partition, uniqBy } from 'es-toolkit';
-import { casesWithIds, failedWith, isFailedCase, unique } from '../../judge/result-queries.js';
+import { partition, uniq, uniqBy } from 'es-toolkit';
+import { casesWithIds, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -27,7 +27,7 @@ export const mergeEquallySlowChats: ReviseClaims = (view, claims) => {
   const sortedChats = chatsIfAllAreSlow(sentExchanges(view));
   // This keeps the fastest chat of each pair of node and provider.
   const fastestChats = uniqBy(sortedChats, ({ request: { factors } }) => `${factors.node} ${factors.provider}`);
-  const providers = unique(fastestChats.flatMap(({ request }) => request.factors.provider ?? [])).toSorted();
+  const providers = uniq(fastestChats.flatMap(({ request }) => request.factors.provider ?? [])).toSorted();
   const minMs = fastestChats.at(0)?.tookMs ?? 0;
   const maxMs = fastestChats.at(-1)?.tookMs ?? 0;
   const areEquallySlow = maxMs <= MAX_DURATION_RATIO * minMs;

@@ -1,6 +1,6 @@
-import { inventoryRowsOf } from '../../changes/sources.js';
 import { casesWithIds, identityOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { inventoryRowsOf } from '../../judge/sql-rows.js';
 import type { FactorName } from '../../model/finding.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';

@@ -1,5 +1,5 @@
-import { intersection } from 'es-toolkit';
-import { casesOfCheck, dataStrings, failedWith, isPassedCase, unique } from '../../judge/result-queries.js';
+import { intersection, uniq } from 'es-toolkit';
+import { casesOfCheck, dataStrings, failedWith, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { caseKeyBy, fieldsIndependentOf, levelsOf } from '../facts/factors.js';
@@ -83,7 +83,7 @@ export function passesDifferingOnlyIn(kind: FactorName, view: RunView, failures:
   const fieldsToMatch = fieldsIndependentOf([{ factor: kind }]);
   const keyOf = ({ test }: JudgedCase): string => caseKeyBy(fieldsToMatch, test);
   const failedKeys = new Set(failures.map(keyOf));
-  const checks = unique(failures.map(({ test }) => test.check));
+  const checks = uniq(failures.map(({ test }) => test.check));
   return checks
     .flatMap((check) => casesOfCheck(view, check))
     .filter((testCase) => isPassedCase(testCase) && failedKeys.has(keyOf(testCase)));

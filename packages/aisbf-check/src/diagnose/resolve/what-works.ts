@@ -1,6 +1,6 @@
 import { difference, intersection, isNotNil, isSubset } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
-import { casesWithIds, failedWith, groupedBy, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
+import { casesWithIds, failedWith, isFailedCase, isPassedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isDirect } from '../facts/case-kinds.js';
@@ -187,6 +187,6 @@ function providerCallsWithMixedResults(view: RunView, setting: DifferingSetting)
   const calls = chatsOf(view)
     .filter(({ request }) => request.chat?.kind === 'direct' && request.to.kind === 'node')
     .filter((chat) => affectsChat(view, setting, chat));
-  const callsByModel = [...groupedBy(calls, modelOfChat).values()];
+  const callsByModel = [...mapByKnownKey(calls, modelOfChat).values()];
   return callsByModel.filter((ofModel) => ofModel.some(isProviderError) && ofModel.some(isCompleted)).flat();
 }

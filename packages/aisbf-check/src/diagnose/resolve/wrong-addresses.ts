@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import { endpointPathOf } from '../../cluster-file/likely-mistakes.js';
-import { casesWithIds, didNotPass, unique } from '../../judge/result-queries.js';
+import { casesWithIds, didNotPass } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isDirect } from '../facts/case-kinds.js';
@@ -56,7 +57,7 @@ export const blameFileForWrongAddresses: ReviseClaims = (view, claims) => {
   };
   const effects = addresses.length === 0 ? [] : claims.filter(isEffect);
   if (effects.length === 0) return claims;
-  const paths = joinNamesShort(unique(addresses.map(({ path }) => path)));
+  const paths = joinNamesShort(uniq(addresses.map(({ path }) => path)));
   const targets = joinNamesShort(addresses.map(({ node }) => node ?? 'the balancer'));
   const cause = makeClaim('wrong-addresses', {
     finding: { id: 'requests-fail', variant: 'address-in-file', values: { paths, targets } },

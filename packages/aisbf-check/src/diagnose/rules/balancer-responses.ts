@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import {
   balancerReachCases,
@@ -10,7 +11,6 @@ import {
   isPassedCase,
   probedNodesOf,
   sameChatOnEachNode,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -126,7 +126,7 @@ function rateLimitClaims(view: RunView, traffic: BalancerTraffic, errors: readon
   const [firstError] = errors;
   if (firstError === undefined) return [];
   const acceptedCount = traffic.all.findIndex((exchange) => errors.includes(exchange));
-  const statuses = unique(errors.map(({ http }) => http.status)).join(', ');
+  const statuses = uniq(errors.map(({ http }) => http.status)).join(', ');
   return claimIfAnyFailed(view, errors, {
     finding: { id: 'balancer-rate-limits', values: { status: statuses } },
     facts: [],
@@ -198,7 +198,7 @@ function timeoutClaims(view: RunView, timedOut: readonly AbortedChat[], errors: 
 
 /** Returns the node whose requests got all the errors, unless chance explains that. The link to that node is then the suspect. */
 function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly ExchangeWithResponse[]): string | undefined {
-  const [node, ...otherNodes] = unique(errors.map(({ http }) => http.servedBy?.node));
+  const [node, ...otherNodes] = uniq(errors.map(({ http }) => http.servedBy?.node));
   const nodeTrafficShare = all.filter(({ http }) => http.servedBy?.node === node).length / all.length;
   const probabilityByChance = nodeTrafficShare ** errors.length;
   return otherNodes.length === 0 && probabilityByChance < SIGNIFICANCE_LEVEL ? node : undefined;

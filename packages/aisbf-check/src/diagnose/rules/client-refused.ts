@@ -1,9 +1,9 @@
-import { partition, sumBy, union } from 'es-toolkit';
+import { partition, sumBy, union, uniq } from 'es-toolkit';
 import { clientRateLimitIn, MIN_BURST } from '../../contracts/client-limits.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
-import { didNotPass, directCasesOn, isOfCheck, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { didNotPass, directCasesOn, isOfCheck, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
@@ -97,7 +97,7 @@ function rejectionClaims(view: RunView, isLimitOnEveryNode: boolean): readonly C
       suspects: [{ factor: 'setting', level: 'client' }],
       facts: [
         `responses: ${quoteResponses(rejections)}`,
-        `${unique(rejections.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
+        `${uniq(rejections.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
       ],
       explains: [...explains, ...casesWithoutPeerNodes(view)],
     }),

@@ -1,13 +1,5 @@
-import {
-  dataFlag,
-  dataStrings,
-  failedWith,
-  hasCode,
-  isFailedCase,
-  probedNodesOf,
-  servingNodeOf,
-  unique,
-} from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { dataFlag, dataStrings, failedWith, hasCode, isFailedCase, probedNodesOf, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -80,7 +72,7 @@ function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly Judged
 
 function missingText(view: RunView, { items, emptyKind }: ConfigGap): string {
   if (emptyKind === undefined) return joinAllNames(namesOf(items));
-  const ids = unique(nodeListings(view).flatMap((listings) => listings.ids?.[emptyKind] ?? []));
+  const ids = uniq(nodeListings(view).flatMap((listings) => listings.ids?.[emptyKind] ?? []));
   const otherItems = namesOf(items.filter(({ kind }) => kind !== emptyKind));
   return joinAllNames([`all ${plural(ids.length, emptyKind)}`, ...otherItems]);
 }
@@ -88,7 +80,7 @@ function missingText(view: RunView, { items, emptyKind }: ConfigGap): string {
 export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
   const { having, lacking, routes } = gap;
   const neededBy = `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${joinAllNames(routes)}; `;
-  const differingListings = unique(differences.flatMap(({ test }) => test.part ?? []));
+  const differingListings = uniq(differences.flatMap(({ test }) => test.part ?? []));
   return makeClaim('inventory', {
     finding: findingOf(view, gap),
     suspects: lacking.map(nodeSuspect),

@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import {
   casesOfCheck,
   dataString,
@@ -9,7 +10,6 @@ import {
   isUser,
   probedNodesOf,
   tokenAcceptanceCases,
-  unique,
   wasRejectedAs,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -159,7 +159,7 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
   const cases = tokenAcceptanceCases(view).filter(
     ({ test }) => isUser(view, test.identity) && authFacts.authenticatingNodes.has(test.node ?? ''),
   );
-  const users = unique(cases.flatMap(({ test }) => test.identity ?? []));
+  const users = uniq(cases.flatMap(({ test }) => test.identity ?? []));
   const readsDeclaredDatabase = casesOfCheck(view, 'shared-database').some(
     (judged) => judged.test.node !== undefined && isPassedCase(judged),
   );

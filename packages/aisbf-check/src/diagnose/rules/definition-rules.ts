@@ -1,5 +1,5 @@
-import { mapValues, pickBy } from 'es-toolkit';
-import { didNotPass, unique } from '../../judge/result-queries.js';
+import { mapValues, pickBy, uniq } from 'es-toolkit';
+import { didNotPass } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
@@ -25,7 +25,7 @@ function claimFor(definition: CatalogueEntry, match: Match, variants: readonly s
   const claim = makeClaim(id, {
     finding: { id, variants: [...variants, refinement], values },
     suspects,
-    facts: unique(facts.filter((line) => line !== undefined)),
+    facts: uniq(facts.filter((line) => line !== undefined)),
     next: explanation.next?.(match),
     explains: [...match.failures, ...effects.filter(didNotPass)],
     attribution: explanation.attribution ?? (suspects.includes(wholeClusterSuspect) ? 'everything' : 'attributed'),

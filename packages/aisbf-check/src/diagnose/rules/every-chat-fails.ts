@@ -1,4 +1,5 @@
-import { directChats, failedWith, hasCode, isPassedCase, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { directChats, failedWith, hasCode, isPassedCase, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { type ClaimParts, makeClaim } from '../claims/make-claim.js';
@@ -56,9 +57,9 @@ function wordingForDifferentErrors(view: RunView): Pick<ClaimParts, 'finding' | 
   const failing = providerStatuses(providerControlsOf(view))
     .map((status) => ({ ...status, errors: failedCallsTo(view, status.provider) }))
     .filter(({ errors }) => errors.length > 0);
-  if (unique(failing.map(({ errors }) => commonStatusOf(errors))).length < 2) return undefined;
+  if (uniq(failing.map(({ errors }) => commonStatusOf(errors))).length < 2) return undefined;
   // Each provider has its own status for a wrong key, for example.
-  const [errorClass = 'unknown', ...otherClasses] = unique(failing.map(({ errors }) => majorityErrorClass(errors)?.id));
+  const [errorClass = 'unknown', ...otherClasses] = uniq(failing.map(({ errors }) => majorityErrorClass(errors)?.id));
   if (errorClass !== 'unknown' && otherClasses.length === 0) return undefined;
   const providers = failing.map(({ provider }) => provider);
   const advice = failing.map((status) => failingProvidersClaim(view, [status], new Set(providers)).finding.firstCheck).join(' ');
@@ -71,9 +72,9 @@ function wordingForDifferentErrors(view: RunView): Pick<ClaimParts, 'finding' | 
 /** The declared chats wait for their control chats, so no test case fails if all of those hang. */
 function claimsForHangingControls(view: RunView, healthyNodes: readonly string[]): readonly Claim[] {
   const controls = providerControlsOf(view).filter(({ node }) => healthyNodes.includes(node));
-  const providers = unique(controls.map(({ provider }) => provider)).toSorted();
+  const providers = uniq(controls.map(({ provider }) => provider)).toSorted();
   const doAllHang = controls.every(({ outcome }) => typeof outcome === 'object' && outcome.code === 'no-answer');
-  if (!doAllHang || providers.length < 2 || unique(controls.map(({ node }) => node)).length < healthyNodes.length) return [];
+  if (!doAllHang || providers.length < 2 || uniq(controls.map(({ node }) => node)).length < healthyNodes.length) return [];
   return [
     makeClaim('every-chat-fails', {
       finding: { id: 'every-chat-fails', variant: 'hangs' },
@@ -92,7 +93,7 @@ function propose(view: RunView): readonly Claim[] {
   const chats = directChats(view).filter(({ test }) => healthyNodes.includes(test.node ?? ''));
   const failures = chats.filter(isFailure);
   const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
-  const providers = unique(failuresWithOneProvider.flatMap(providersOf));
+  const providers = uniq(failuresWithOneProvider.flatMap(providersOf));
   const failsOnEveryNode = healthyNodes.length > 0 && healthyNodes.every((node) => failures.some(({ test }) => test.node === node));
   // If this run cannot reach MySQL or Redis either, that already explains the failures.
   if (chats.some(isPassedCase) || view.cases.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];

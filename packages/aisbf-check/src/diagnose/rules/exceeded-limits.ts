@@ -1,13 +1,5 @@
-import {
-  casesOfCheck,
-  dataNumber,
-  dataString,
-  failedWith,
-  groupedBy,
-  isPassedCase,
-  providersOf,
-  unique,
-} from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesOfCheck, dataNumber, dataString, failedWith, isPassedCase, mapByKnownKey, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -28,8 +20,8 @@ const MIN_FAILING_NODES = 2;
 function claimFor({ key, field, name, unit }: Limit, route: string, failures: readonly JudgedCase[]): Claim {
   const measuredValues = failures.map((testCase) => dataNumber(testCase, field));
   const limit = Math.max(...failures.map((testCase) => dataNumber(testCase, 'max')));
-  const range = unique([Math.min(...measuredValues), Math.max(...measuredValues)]).join(' to ');
-  const providers = unique(failures.flatMap(providersOf));
+  const range = uniq([Math.min(...measuredValues), Math.max(...measuredValues)]).join(' to ');
+  const providers = uniq(failures.flatMap(providersOf));
   const members = joinNamesShort(wrongMembersOf(failures));
   return makeClaim('exceeded-limits', {
     finding:
@@ -49,13 +41,13 @@ function claimFor({ key, field, name, unit }: Limit, route: string, failures: re
 
 export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   return LIMITS.flatMap((limit) =>
-    [...groupedBy(casesOfCheck(view, limit.check), ({ test }) => test.route)].flatMap(([route, cases]) => {
+    [...mapByKnownKey(casesOfCheck(view, limit.check), ({ test }) => test.route)].flatMap(([route, cases]) => {
       const failures = cases.filter((testCase) => failedWith(testCase, limit.code) && !explained.has(testCase.id));
       const directCases = cases.filter(({ test }) => test.entry === 'direct');
       // An interrupted test case might still have stayed within the limit.
       const mayBeWithinLimit = (testCase: JudgedCase): boolean =>
         isPassedCase(testCase) || dataString(testCase, 'because') === 'interrupted';
-      const failingNodes = unique(failures.flatMap(({ test }) => test.node ?? []));
+      const failingNodes = uniq(failures.flatMap(({ test }) => test.node ?? []));
       const failsOnEnoughNodes = failingNodes.length >= Math.min(MIN_FAILING_NODES, view.ctx.cluster.nodes.length);
       if (!failsOnEnoughNodes || directCases.some(mayBeWithinLimit)) return [];
       return [claimFor(limit, route, failures)];

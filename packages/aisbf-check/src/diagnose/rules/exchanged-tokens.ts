@@ -1,4 +1,5 @@
-import { casesWithIds, identityOf, probedNodesOf, unique, wasRejectedAs } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesWithIds, identityOf, probedNodesOf, wasRejectedAs } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { ownerOf } from '../facts/token-owners.js';
@@ -45,7 +46,7 @@ export function claimsForSwappedTokens(view: RunView, claims: readonly Claim[]):
   const [firstNode = ''] = probedNodesOf(view);
   return cycles.map((cycle) => {
     const [firstIdentity = ''] = cycle;
-    const explainedCaseIds = unique(cycle.flatMap((id) => claimByIdentity.get(id)?.explains ?? []));
+    const explainedCaseIds = uniq(cycle.flatMap((id) => claimByIdentity.get(id)?.explains ?? []));
     return makeClaim('credentials', {
       finding: { id: 'tokens-exchanged' },
       suspects: cycle.map((id) => ({ factor: 'identity', level: id })),

@@ -1,6 +1,6 @@
-import { uniqBy } from 'es-toolkit';
+import { uniq, uniqBy } from 'es-toolkit';
 import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
-import { casesOfCheck, casesWithIds, dataNumber, groupedBy, providersOf, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, casesWithIds, dataNumber, mapByKnownKey, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -22,7 +22,7 @@ const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn:
 function sharedComponents(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
   return COMPONENT_KINDS.flatMap(({ factor, namesIn }) => {
     const isInEvery = (cases: readonly JudgedCase[], name: string): boolean => cases.every((testCase) => namesIn(testCase).includes(name));
-    return unique(flaky.flatMap(namesIn))
+    return uniq(flaky.flatMap(namesIn))
       .filter((name) => isInEvery(flaky, name) && !isInEvery(all, name))
       .map((name) => ({ factor, level: name }));
   });
@@ -69,6 +69,6 @@ export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]
       !isLateFromLocalCpuLoad(view, testCase) &&
       !isLateFromSlowComponent(testCase, slownessClaims),
   );
-  const flakyByCheck = [...groupedBy(flaky, ({ test }) => test.check)];
+  const flakyByCheck = [...mapByKnownKey(flaky, ({ test }) => test.check)];
   return flakyByCheck.filter(([, cases]) => cases.length >= MIN_FLAKY_TESTS).map(([check, cases]) => claimFor(view, check, cases));
 }

@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import {
   casesOfCheck,
   dataString,
@@ -11,7 +12,6 @@ import {
   isUser,
   probedNodesOf,
   sameChatOnEachNode,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -55,7 +55,7 @@ const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCas
       sameChatOnEachNode(view, testCase).some(isPassedCase),
   );
 
-const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((judged) => judged.test.part ?? []));
+const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap((judged) => judged.test.part ?? []));
 
 const isVersion = (judged: JudgedCase): boolean => judged.test.part === 'version';
 
@@ -95,7 +95,7 @@ function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift
     all.map((drift) => drift.node),
   );
   const items = comparedItemsOf(differences).join(', ');
-  const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ test }) => test.route ?? []));
+  const missingRoutes = uniq(chatsOverMissingRoutes(view, node).flatMap(({ test }) => test.route ?? []));
   return makeClaim('inventory', {
     finding: differences.some(isVersion)
       ? { id: 'node-other-version' }
@@ -169,7 +169,7 @@ function notAsDeclaredFinding(view: RunView, item: string, failures: readonly Ju
 /** Returns a claim for each item that is not as declared on several nodes, and is as declared on none. */
 function notAsDeclaredClaims(view: RunView): readonly Claim[] {
   const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
-  const checkAndItemKeys = unique(failures.map((judged) => `${judged.test.check} ${judged.test.part}`));
+  const checkAndItemKeys = uniq(failures.map((judged) => `${judged.test.check} ${judged.test.part}`));
   return checkAndItemKeys.flatMap((checkAndItemKey) => {
     const comparesSameItem = (judged: JudgedCase): boolean => `${judged.test.check} ${judged.test.part}` === checkAndItemKey;
     const failuresOfItem = failures.filter(comparesSameItem);

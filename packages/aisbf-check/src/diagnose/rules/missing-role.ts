@@ -1,4 +1,5 @@
-import { casesOfCheck, failedWith, groupedBy, identityOf, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesOfCheck, failedWith, identityOf, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -14,8 +15,8 @@ function modelOf({ ctx: { cluster, contract } }: RunView, routeId: string): stri
 }
 
 function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]): Claim {
-  const routes = unique(denied.flatMap(({ test }) => test.route ?? []));
-  const models = unique(routes.map((route) => modelOf(view, route)));
+  const routes = uniq(denied.flatMap(({ test }) => test.route ?? []));
+  const models = uniq(routes.map((route) => modelOf(view, route)));
   const [firstModel = ''] = models;
   const username = identityOf(view, identity)?.username ?? identity;
   const skipped = view.cases.filter(
@@ -39,6 +40,6 @@ export const missingRole: Rule = {
     const denied = casesOfCheck(view, 'route-matrix').filter(
       (judged) => failedWith(judged, 'role-missing') && !isAdminInMysql(view, judged.test.identity),
     );
-    return [...groupedBy(denied, ({ test }) => test.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
+    return [...mapByKnownKey(denied, ({ test }) => test.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
   },
 };

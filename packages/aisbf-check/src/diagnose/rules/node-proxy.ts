@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { areInterceptedByGateway } from '../../contracts/exchange.js';
 import {
@@ -5,11 +6,10 @@ import {
   directCasesOn,
   directChats,
   failedWith,
-  groupedBy,
   isFailedCase,
   isPassedCase,
+  mapByKnownKey,
   probedNodesOf,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
@@ -54,13 +54,13 @@ function blockedPaths(view: RunView, nodes: readonly string[]): readonly string[
   const isChat = ({ request }: ExchangeWithResponse): boolean => request.path.endsWith('/chat/completions');
   // Requests with an oversized body (`bodyBytes`) are left out. A node may close the connection on them, and the proxy then returns 502.
   const regularExchanges = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
-  const failingPaths = [...groupedBy(regularExchanges, ({ request }) => request.path)].filter(([, exchanges]) =>
+  const failingPaths = [...mapByKnownKey(regularExchanges, ({ request }) => request.path)].filter(([, exchanges]) =>
     exchanges.some(isProxyError),
   );
   const isOnPurpose = failingPaths.every(([, exchanges]) => areInterceptedByGateway(exchanges) && !exchanges.some(isChat));
   const chatsReachNodes = regularExchanges.some(isChat) && !directChats(view).some((chat) => failedWith(chat, 'no-answer'));
   if (!isOnPurpose || !chatsReachNodes) return [];
-  return unique(failingPaths.map(([path]) => pathRoot(path)));
+  return uniq(failingPaths.map(([path]) => pathRoot(path)));
 }
 
 /** nginx says this to a client whose certificate is missing or invalid. */

@@ -1,6 +1,6 @@
-import { difference } from 'es-toolkit';
+import { difference, uniq } from 'es-toolkit';
 import { hasResponse } from '../../contracts/exchange.js';
-import { isFailedCase, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
+import { isFailedCase, probedNodesOf, type ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -104,7 +104,7 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
 
 /** A title that names only the provider would blame its other models too. */
 function withModel(view: RunView, finding: NamedFinding, failures: readonly ProviderFailure[]): NamedFinding | MatchedFinding {
-  const [model, [provider = '', ...others]] = [soleModelOf(failures), unique(failures.map((failure) => failure.provider))];
+  const [model, [provider = '', ...others]] = [soleModelOf(failures), uniq(failures.map((failure) => failure.provider))];
   if (finding.id !== 'provider-down' && finding.id !== 'provider-down-covered') return finding;
   if (model === undefined || others.length > 0 || !hasOtherModel(view, provider, model)) return finding;
   const { variants, values } = wordingOf(finding);
@@ -172,9 +172,9 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const directRoutes = providers.flatMap((provider) => routesNamingProvider(view, provider));
   const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
-  const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
-  const nodesInCooldown = unique(group.flatMap((status) => status.cooling));
-  const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
+  const explains = uniq(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
+  const nodesInCooldown = uniq(group.flatMap((status) => status.cooling));
+  const [node, ...otherNodes] = uniq(group.flatMap(({ failing }) => failing));
   // If the failure was seen through only one node, that node's link to the provider may be the cause.
   const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (nodesInCooldown.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
@@ -215,7 +215,7 @@ export function groupsByCause(
   const working = all.filter((status) => status.working.length > 0);
   const haveOneCause = (providers: readonly ProviderStatus[]): boolean => {
     const kinds = providers.map((status) => failureOf(view, [status]).kind);
-    return kinds.every(isError) && unique(kinds.map((kind) => JSON.stringify(kind))).length === 1;
+    return kinds.every(isError) && uniq(kinds.map((kind) => JSON.stringify(kind))).length === 1;
   };
   // If no provider works at all, the rule `every-chat-fails` reports the common cause.
   if (working.length === 0) return down.map((status) => [status]);

@@ -1,6 +1,6 @@
-import { partition } from 'es-toolkit';
+import { partition, uniq } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { dataString, failedWith, isFailedCase, unique } from '../../judge/result-queries.js';
+import { dataString, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
@@ -19,7 +19,7 @@ import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import type { Claim, Rule } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
-  unique(calls.flatMap(({ request, http }) => request.factors.node ?? http?.servedBy?.node ?? []));
+  uniq(calls.flatMap(({ request, http }) => request.factors.node ?? http?.servedBy?.node ?? []));
 
 /** True if every unanswered request to the call's node may have gone to this provider. */
 const isOnlyHangingProvider = (view: RunView, call: Exchange, provider: string): boolean =>
@@ -106,7 +106,7 @@ export const providerIntermittent: Rule = {
   propose(view) {
     // A stream that its provider rate-limits leaves its test case without a result.
     if (!view.cases.some((testCase) => isFailedCase(testCase) || dataString(testCase, 'chat') === 'rate-limited')) return [];
-    const providers = unique(providerControlsOf(view).map(({ provider }) => provider));
+    const providers = uniq(providerControlsOf(view).map(({ provider }) => provider));
     return providers.flatMap((provider) => claimFor(view, provider));
   },
 };

@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { casesWithIds, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -35,7 +36,7 @@ function intermittentClaim(
   const random = failures.filter(isRandom);
   const [first] = random;
   if (first === undefined || random.length < MIN_RANDOM_FAILURES) return undefined;
-  const nodes = unique(random.map(nodeOfChat));
+  const nodes = uniq(random.map(nodeOfChat));
   const [node] = nodes.length === 1 && view.ctx.cluster.nodes.length > 1 ? nodes : [];
   const suspects = [providerSuspect(provider)];
   const quote = `responses: ${quoteResponses(random.filter(hasResponse))}`;
@@ -76,7 +77,7 @@ export function claimsForUnexplainedErrors(view: RunView, otherClaims: readonly 
   const isAccountedFor = ({ provider, node, chat }: ProviderFailure): boolean =>
     citedKeys.has(chat.request.key) ||
     suspects.some(({ factor, level }) => (factor === 'provider' && level === provider) || (factor === 'node' && level === node));
-  const byProvider = groupedBy(
+  const byProvider = mapByKnownKey(
     errors.filter((error) => !isAccountedFor(error)),
     ({ provider }) => provider,
   );

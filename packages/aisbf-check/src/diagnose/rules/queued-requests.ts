@@ -1,7 +1,7 @@
 import { maxBy, partition } from 'es-toolkit';
 import { testsSpecStreams } from '../../engine/streaming-specs.js';
 import { isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
-import { dataNumber, dataString, failedWith, groupedBy, probedNodesOf, providersOf } from '../../judge/result-queries.js';
+import { dataNumber, dataString, failedWith, mapByKnownKey, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
@@ -86,7 +86,7 @@ function queuedBehindOtherClients(sent: readonly HttpObservation[], blockers: re
 
 /** Returns the node whose last request timed out, if it is the only one. A queue ends, and a provider would block the other nodes too. */
 function stoppedNodeIn(view: RunView, sent: readonly HttpObservation[]): string | undefined {
-  const lastRequests = [...groupedBy(sent, ({ question: { to } }) => (to.kind === 'node' ? to.id : undefined)).values()].flatMap(
+  const lastRequests = [...mapByKnownKey(sent, ({ question: { to } }) => (to.kind === 'node' ? to.id : undefined)).values()].flatMap(
     (requests) => maxBy(requests, endMsOf) ?? [],
   );
   const [stopped, ...others] = lastRequests.filter(hasTimedOut).map(targetNameOf);

@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { quirkThatBreaks } from '../../contracts/provider-endpoints.js';
 import { failsEveryChat } from '../../contracts/provider-types.js';
 import {
@@ -8,7 +9,6 @@ import {
   isPassedCase,
   probedNodesOf,
   providersOf,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
@@ -38,7 +38,7 @@ function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string
   const broken = [...types].filter(([provider, type]) => failsEveryChat(contract, type) && showsDefect(provider));
   if (broken.length === 0) return [];
   const providers = broken.map(([provider]) => provider);
-  const brokenTypes = unique(broken.map(([, type]) => type)).toSorted();
+  const brokenTypes = uniq(broken.map(([, type]) => type)).toSorted();
   const errors = providers
     .flatMap((provider) => directCallsToProvider(view, provider))
     .filter(({ reading }) => reading.meaning.code === 'internal-error');
@@ -68,7 +68,7 @@ function claimsForUserRoutes(view: RunView): readonly Claim[] {
   const cases = casesOfCheck(view, 'route-matrix').filter(isBrokenKind);
   const errors = cases.filter((testCase) => failedWith(testCase, 'internal-error'));
   if (errors.length === 0 || cases.some(isPassedCase)) return [];
-  const routes = unique(errors.flatMap(({ test }) => test.route ?? []));
+  const routes = uniq(errors.flatMap(({ test }) => test.route ?? []));
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
@@ -86,7 +86,7 @@ function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string
     const exchange = isFailedCase(testCase) ? decisiveExchange(view, testCase) : undefined;
     return exchange?.request.chat?.stream === true && exchange.http.body.includes(OLLAMA_STREAM_ERROR);
   });
-  const providers = unique(failures.flatMap(providersOf)).filter((provider) => types.get(provider) === 'ollama');
+  const providers = uniq(failures.flatMap(providersOf)).filter((provider) => types.get(provider) === 'ollama');
   if (providers.length === 0) return [];
   return [
     makeClaim(RULE, {
@@ -113,7 +113,7 @@ function claimsForEndpoints(view: RunView): readonly Claim[] {
     probedNodesOf(view).some((node) => exchangesWith(view, node).some(({ request, http }) => request.path === path && http.status === 200));
   const confirmed = failures.filter(({ exchange }) => !isServed(exchange.request.path));
   if (confirmed.length === 0) return [];
-  const paths = unique(confirmed.map(({ exchange }) => exchange.request.path));
+  const paths = uniq(confirmed.map(({ exchange }) => exchange.request.path));
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'endpoints', values: { release } },

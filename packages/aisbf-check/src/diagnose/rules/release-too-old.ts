@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { responseView } from '../../contracts/http-response.js';
 import { versionSchema } from '../../contracts/schemas.js';
 import {
@@ -7,7 +8,7 @@ import {
   OLDEST_RELEASE,
   WITHOUT_VERSION,
 } from '../../contracts/supported-releases.js';
-import { dataString, failedWith, hasCode, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { dataString, failedWith, hasCode, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import { plural } from '../../model/plural.js';
@@ -51,7 +52,7 @@ export const releaseTooOld: Rule = {
       finding: { id: 'release-too-old', values: { release, oldest: OLDEST_RELEASE, newest: NEWEST_RELEASE } },
       suspects: [{ factor: 'setting', level: 'release' }],
       facts: [
-        `${plural(oldReleasesByNode.length, 'node')}: AISBF ${unique(oldReleasesByNode.flat()).join(', ')}; paths and tables of later releases are not required`,
+        `${plural(oldReleasesByNode.length, 'node')}: AISBF ${uniq(oldReleasesByNode.flat()).join(', ')}; paths and tables of later releases are not required`,
       ],
       explains,
     });

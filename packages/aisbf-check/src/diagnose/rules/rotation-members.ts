@@ -1,4 +1,5 @@
-import { casesOfCheck, dataString, dataStrings, directChats, failedWith, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesOfCheck, dataString, dataStrings, directChats, failedWith } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { plural } from '../../model/plural.js';
@@ -31,21 +32,21 @@ function exhaustedRotations(view: RunView): readonly JudgedCase[] {
 
 /** Returns the members that every response names as failed. If there are none, it returns all members that any response names. */
 function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
-  const namedMembers = unique(cases.flatMap(failedMembersOf));
+  const namedMembers = uniq(cases.flatMap(failedMembersOf));
   const common = namedMembers.filter((member) => cases.every((testCase) => failedMembersOf(testCase).includes(member)));
   return common.length > 0 ? common : namedMembers;
 }
 
 function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const suspects = suspectsOf(cases);
-  const nodes = unique(cases.flatMap(({ test }) => test.node ?? []));
+  const nodes = uniq(cases.flatMap(({ test }) => test.node ?? []));
   const [node = ''] = nodes;
   // One failure starts a cooldown on all nodes. Chats that then fail because of the cooldown are only an effect.
   const chatsInCooldown = directChats(view).filter((testCase) => {
     const skipped = dataStrings(testCase, 'skippedProviders');
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
-  const stoppedRoutes = unique([...cases, ...chatsInCooldown].flatMap(({ test }) => test.route ?? []));
+  const stoppedRoutes = uniq([...cases, ...chatsInCooldown].flatMap(({ test }) => test.route ?? []));
   const skippedChats = casesOfCheck(view, 'route-matrix').filter(
     (judged) => stoppedRoutes.includes(judged.test.route ?? '') && isBlockedByOtherFailure(judged),
   );
@@ -53,7 +54,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
       ...(chatsInCooldown.length > 0
-        ? [`in cooldown on ${joinAllNames(unique(chatsInCooldown.flatMap(({ test }) => test.node ?? [])))}`]
+        ? [`in cooldown on ${joinAllNames(uniq(chatsInCooldown.flatMap(({ test }) => test.node ?? [])))}`]
         : []),
       ...(skippedChats.length > 0
         ? [`skipped ${plural(skippedChats.length, 'more chat')} on ${joinAllNames(stoppedRoutes)} to protect the providers`]
@@ -76,7 +77,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
         : { id: 'provider-down', variant: 'named-by-one-node', values: { node } },
   });
   // A rotation quotes only its last error, so that says how a member failed only if there is no other.
-  const hasOneMember = unique(cases.flatMap(failedMembersOf)).length === 1;
+  const hasOneMember = uniq(cases.flatMap(failedMembersOf)).length === 1;
   if (!hasOneMember || majorityErrorClass(errorResponsesOf(view, cases))?.id !== 'rate-limit') return failing;
   const limited = makeClaim('rotation-members', { ...evidence, finding: { id: 'provider-rate-limits', variant: 'named-by-rotations' } });
   return { ...limited, replaced: [failing] };

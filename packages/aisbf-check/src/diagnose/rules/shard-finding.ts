@@ -1,4 +1,5 @@
-import { didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { didNotPass, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Finding } from '../../model/finding.js';
@@ -30,11 +31,13 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
       inside: { failed: failures.length, of: view.cases.length },
       outside: { failed: 0, of: 0 },
       facts: [
-        [...groupedBy(failures, ({ result }) => failureText(result.code))].map(([text, { length }]) => `${length} x ${text}`).join(', '),
+        [...mapByKnownKey(failures, ({ result }) => failureText(result.code))]
+          .map(([text, { length }]) => `${length} x ${text}`)
+          .join(', '),
       ],
     },
     next: toolCommand({ file: view.ctx.cluster.file }, 'merge RECORD...'),
-    checks: unique(failures.map(({ test }) => test.check)),
+    checks: uniq(failures.map(({ test }) => test.check)),
     attribution: 'unattributed',
     rivals: [],
     waived: null,

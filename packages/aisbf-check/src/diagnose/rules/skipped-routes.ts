@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
-import { groupedBy, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
+import { mapByKnownKey, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { destinationName } from '../../model/key.js';
@@ -16,7 +17,7 @@ import { repeatRequestCommand } from '../phrases/safe-commands.js';
 import { listFact } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
-const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
+const nodesIn = (calls: readonly Exchange[]): readonly string[] => uniq(calls.map(({ request }) => destinationName(request.to)));
 
 function describeNodes(view: RunView, nodes: readonly string[]): string {
   if (nodes.length === 1) return nodes.join();
@@ -52,7 +53,7 @@ export function claimsForSkippedRoutes(view: RunView, getExplainedIds: () => Rea
   const directCalls = sentExchanges(view).filter(
     ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !nodesFailingEveryChat(view).has(to.id),
   );
-  const callsByFailingProvider = [...groupedBy(directCalls, ({ request }) => request.factors.provider)].filter(
+  const callsByFailingProvider = [...mapByKnownKey(directCalls, ({ request }) => request.factors.provider)].filter(
     ([provider, calls]) => providers.has(provider) && calls.some(mayHaveFailedAtProvider),
   );
   const broken = new Set(callsByFailingProvider.map(([provider]) => provider));

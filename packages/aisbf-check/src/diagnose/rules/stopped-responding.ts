@@ -1,4 +1,5 @@
-import { failedWith, hasCode, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { failedWith, hasCode, isFailedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { plural } from '../../model/plural.js';
@@ -42,7 +43,7 @@ function silenceOf(view: RunView): Silence | undefined {
 
 /** Any such response shows that this machine's network works. */
 const storesRespondingAfter = (view: RunView, sinceMs: number): readonly string[] =>
-  unique(
+  uniq(
     [...view.responses.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
       if (atMs <= sinceMs || outcome.kind !== 'answered') return [];
       if (kind === 'sql') return ['MySQL'];

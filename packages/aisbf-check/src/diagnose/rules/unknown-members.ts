@@ -1,5 +1,5 @@
-import { intersection, partition } from 'es-toolkit';
-import { hasCode, isFailedCase, unique } from '../../judge/result-queries.js';
+import { intersection, partition, uniq } from 'es-toolkit';
+import { hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
@@ -27,7 +27,7 @@ function brokenRotations(view: RunView): readonly BrokenRotation[] {
   const rotationIds = [...(rotationsOfNodes[0]?.keys() ?? [])];
   return rotationIds.flatMap((rotation) => {
     const membersOnNodes = rotationsOfNodes.map((rotations) => (rotations.get(rotation) ?? []).map(({ provider }) => provider));
-    const allMembers = unique(membersOnNodes.flat());
+    const allMembers = uniq(membersOnNodes.flat());
     const isMemberOnEveryNode = (id: string): boolean => membersOnNodes.every((members) => members.includes(id));
     const missing = allMembers.filter((id) => !knownIds.has(id) && isMemberOnEveryNode(id));
     if (missing.length === 0) return [];
@@ -63,7 +63,7 @@ function groupsOf(rotations: readonly AffectedRotation[]): readonly (readonly Af
 }
 
 function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
-  const missing = unique(group.flatMap((rotation) => rotation.missing));
+  const missing = uniq(group.flatMap((rotation) => rotation.missing));
   const directRoutes = declaredItems(view)
     .filter(({ item }) => item.kind === 'provider' && missing.includes(item.id))
     .map(({ route }) => route);
@@ -81,7 +81,7 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
       values: { rotations: group.map(({ rotation }) => rotation).join(', '), providers: missing.join(', ') },
     },
     isHarmless: deadRoutes.length === 0,
-    suspects: unique([...group.flatMap(({ nearest }) => nearest), ...directRoutes]).map((route) => ({ factor: 'route', level: route })),
+    suspects: uniq([...group.flatMap(({ nearest }) => nearest), ...directRoutes]).map((route) => ({ factor: 'route', level: route })),
     facts: [
       ...(kindsThatNoNodeHas(view).includes('provider') ? ['no node lists any provider'] : []),
       ...listFact('declared routes that call such a provider directly', directRoutes),

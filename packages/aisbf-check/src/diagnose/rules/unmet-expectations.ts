@@ -1,4 +1,5 @@
-import { casesOfCheck, dataString, groupedBy, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesOfCheck, dataString, isFailedCase, isOfCheck, isPassedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
@@ -20,9 +21,9 @@ function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
 }
 
 function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
-  return [...groupedBy(cases, (testCase) => dataString(testCase, 'unmet'))].flatMap(([key, unmet]) => {
+  return [...mapByKnownKey(cases, (testCase) => dataString(testCase, 'unmet'))].flatMap(([key, unmet]) => {
     const expected = String(unmet[0]?.result.data['expected']);
-    const received = unique(unmet.flatMap((testCase) => dataString(testCase, 'received') ?? []));
+    const received = uniq(unmet.flatMap((testCase) => dataString(testCase, 'received') ?? []));
     const more = received.length > MAX_EXAMPLES ? ` and ${received.length - MAX_EXAMPLES} more` : '';
     const expectation = key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`;
     return [`expected: ${expectation}`, `received: ${received.slice(0, MAX_EXAMPLES).join(', ')}${more}`];
@@ -30,12 +31,12 @@ function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
 }
 
 function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): readonly Claim[] {
-  const byIdentity = groupedBy(cases, ({ test }) => test.identity);
+  const byIdentity = mapByKnownKey(cases, ({ test }) => test.identity);
   const affected = [...byIdentity.values()].filter(failsOnEveryNode).flat();
   const unmet = affected.filter(isUnmet);
   const [first] = unmet;
   if (first === undefined) return [];
-  const identities = unique(unmet.flatMap(({ test }) => test.identity ?? []));
+  const identities = uniq(unmet.flatMap(({ test }) => test.identity ?? []));
   // The latency and cost checks of a route are skipped if its chat fails.
   const skippedLimits = view.cases.filter(
     (judged) =>
@@ -45,7 +46,7 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
       isBlockedByOtherFailure(judged),
   );
   const request = decisiveExchange(view, first)?.request;
-  const key = unique(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ');
+  const key = uniq(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ');
   const members = joinNamesShort(wrongMembersOf(unmet));
   const claim = makeClaim('unmet-expectations', {
     finding:
@@ -73,6 +74,6 @@ export const unmetExpectations: Rule = {
   propose(view) {
     const cases = casesOfCheck(view, 'route-matrix');
     if (!cases.some(isUnmet)) return [];
-    return [...groupedBy(cases, ({ test }) => test.route)].flatMap(([route, casesOfRoute]) => claimsFor(view, route, casesOfRoute));
+    return [...mapByKnownKey(cases, ({ test }) => test.route)].flatMap(([route, casesOfRoute]) => claimsFor(view, route, casesOfRoute));
   },
 };

@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { httpExchanges } from '../../contracts/exchange.js';
 import {
   balancerReadsCase,
@@ -11,7 +12,6 @@ import {
   isPassedCase,
   probedNodesOf,
   servingNodeOf,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
@@ -32,7 +32,7 @@ import { dnsLookupCommand, healthCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 
 const errorClassesOn = (view: RunView, node: string): readonly string[] =>
-  unique(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? []));
+  uniq(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? []));
 
 const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 

@@ -1,4 +1,5 @@
-import { casesWithIds, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesWithIds, isFailedCase, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { isSkippedForProvider, wasSpared } from '../claims/declared-routes.js';
@@ -64,7 +65,7 @@ function withSkippedTests(view: RunView, claim: Claim): Claim {
   return {
     ...claim,
     finding: becomesError ? { ...claim.finding, severity: 'error' } : claim.finding,
-    explains: unique([...claim.explains, ...skipped.map(({ id }) => id)]),
+    explains: uniq([...claim.explains, ...skipped.map(({ id }) => id)]),
   };
 }
 

@@ -3,7 +3,7 @@ import { storedAnswerAgeMs } from '../../contracts/answer-age.js';
 import { completionDetails } from '../../contracts/completion-details.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { differOnlyInAttachments } from '../../contracts/release-limits.js';
-import { failsWith, groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js';
+import { failsWith, hasCode, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { MARKER_IN_JSON } from '../../model/cache-marker.js';
 import type { Observation } from '../../model/observation.js';
@@ -67,7 +67,7 @@ const completionsById = memoizePerObject((view: RunView) => {
   const responses = httpExchanges(view.responses.all()).filter(hasResponse);
   const completions = responses.filter(({ request, reading }) => request.chat !== undefined && reading.meaning.code === 'completed');
   const inOrderOfArrival = completions.toSorted((a, b) => a.toMs - b.toMs);
-  return groupedBy(inOrderOfArrival, ({ reading }) => reading.meaning.completionId);
+  return mapByKnownKey(inOrderOfArrival, ({ reading }) => reading.meaning.completionId);
 });
 
 /** Returns the keys of the requests that made a spec fail. In the `evidence` of a result, that request comes first. */

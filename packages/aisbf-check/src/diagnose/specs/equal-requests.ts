@@ -1,5 +1,5 @@
 import { isEqual, omit } from 'es-toolkit';
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isJsonObject } from '../../model/json-value.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -30,7 +30,7 @@ const requestsKeyOf = memoizePerObject(({ steps }: Spec) => {
 });
 
 const testsByRequestsKey = memoizePerObject((view: RunView) =>
-  groupedBy(specCases(view), (test) => {
+  mapByKnownKey(specCases(view), (test) => {
     const spec = specOfCase(view, test);
     return spec && requestsKeyOf(spec);
   }),

@@ -1,5 +1,5 @@
-import { intersection } from 'es-toolkit';
-import { dataStrings, servingNodeOf, unique } from '../../judge/result-queries.js';
+import { intersection, uniq } from 'es-toolkit';
+import { dataStrings, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { nodesOfFailedStep } from '../facts/spec-cases.js';
 
@@ -9,7 +9,7 @@ import { nodesOfFailedStep } from '../facts/spec-cases.js';
 /** A pair of equal nodes is returned as one node. So is a pair whose start node is unknown, because the balancer did not name it. */
 function nodePairsOf(failure: JudgedCase): readonly (readonly string[])[] {
   const startNode = servingNodeOf(failure);
-  return nodesOfFailedStep(failure).map((stepNode) => unique([startNode ?? stepNode, stepNode]));
+  return nodesOfFailedStep(failure).map((stepNode) => uniq([startNode ?? stepNode, stepNode]));
 }
 
 /** Returns the node that is in every pair, if exactly one is. The pairs (aisbf-1, aisbf-2) and (aisbf-3, aisbf-2) give aisbf-2. */
@@ -45,6 +45,6 @@ export function nodesToBlame(failures: readonly JudgedCase[], passes: readonly J
   const commonNode = nodeInEveryPair(failures);
   const failsBetweenNodes = commonNode !== undefined && failures.some(failsAwayFromStartNode);
   if (failsBetweenNodes) return isAtFaultBetweenNodes(commonNode, failures, passes) ? [commonNode] : [];
-  const suspects = commonNode === undefined ? unique(failures.flatMap(nodesOfFailedStep)) : [commonNode];
+  const suspects = commonNode === undefined ? uniq(failures.flatMap(nodesOfFailedStep)) : [commonNode];
   return passesOnlyOnOtherNodes(suspects, failures, passes) ? suspects : [];
 }

@@ -1,6 +1,7 @@
+import { uniq } from 'es-toolkit';
 import type { Member } from '../../contracts/contract.js';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
-import { dataString, isPassedCase, unique } from '../../judge/result-queries.js';
+import { dataString, isPassedCase } from '../../judge/result-queries.js';
 import { memberName } from '../../model/member-result.js';
 import { passedOverMembers } from '../facts/chat-members.js';
 import { chatsOf, modelOfChat } from '../facts/chats.js';
@@ -52,7 +53,7 @@ export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
   if (firstPreferred === undefined) return undefined;
   // The error of a member is known only as a text here, and the chat that got it had the same request.
   const errors = preferredMembers.flatMap((member) => memberErrors.get(memberName(member)) ?? []);
-  const dropped = joinAllNames(unique(errors.flatMap((error) => droppedFieldsNamedBy(view, chat, error))));
+  const dropped = joinAllNames(uniq(errors.flatMap((error) => droppedFieldsNamedBy(view, chat, error))));
   return {
     variant: preferredMembers.every(rejectsThisRequest) ? 'spare-after-error' : 'spare',
     facts: [

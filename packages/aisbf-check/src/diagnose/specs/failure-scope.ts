@@ -1,5 +1,5 @@
-import { intersection, partition } from 'es-toolkit';
-import { dataNumber, dataString, failedWith, groupedBy, isPassedCase, providersOf, unique } from '../../judge/result-queries.js';
+import { intersection, partition, uniq } from 'es-toolkit';
+import { dataNumber, dataString, failedWith, isPassedCase, mapByKnownKey, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
@@ -55,7 +55,7 @@ function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] 
   const providerOf = (attempt: JudgedCase): string | undefined => dataString(attempt, 'servedProvider');
   if (attempts.some((attempt) => providerOf(attempt) === undefined)) return [];
   const [passes, failures] = partition(attempts, isPassedCase);
-  const failing = unique(failures.flatMap((attempt) => providerOf(attempt) ?? []));
+  const failing = uniq(failures.flatMap((attempt) => providerOf(attempt) ?? []));
   const passing = passes.flatMap((attempt) => providerOf(attempt) ?? []);
   return passing.length > 0 && intersection(failing, passing).length === 0 ? failing : [];
 }
@@ -90,7 +90,7 @@ const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown
 /** Blames the providers if every failure is an error that a node reports about them, or passes on from them (`by: upstream`). */
 function scopeOfProviderErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
   const isProviderError = (test: JudgedCase): boolean => failedWith(test, ...PROVIDER_ERRORS) || dataString(test, 'by') === 'upstream';
-  const providers = unique(failures.flatMap(providersOf));
+  const providers = uniq(failures.flatMap(providersOf));
   if (providers.length === 0 || !failures.every(isProviderError)) return undefined;
   return { kind: 'provider-error', suspects: providers.map(providerSuspect) };
 }
@@ -104,7 +104,7 @@ function hasConnectionError(test: JudgedCase): boolean {
 
 /** Blames the nodes if every failure is a failed connection. A test through the balancer may get any error: the balancer sends its own. */
 function scopeOfConnectionErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
-  const nodes = unique(failures.filter(hasConnectionError).flatMap(nodesOfFailedStep));
+  const nodes = uniq(failures.filter(hasConnectionError).flatMap(nodesOfFailedStep));
   const hasNoOtherErrors = failures.every((failure) => hasConnectionError(failure) || isThroughBalancer(failure));
   return nodes.length > 0 && hasNoOtherErrors ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
 }
@@ -156,8 +156,8 @@ function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonl
  */
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   const allPasses = tests.filter(isPassedCase);
-  const passesByIdentity = groupedBy(allPasses, identityOf);
-  return [...groupedBy(failures, identityOf)].flatMap(([identity, ownFailures]) => {
+  const passesByIdentity = mapByKnownKey(allPasses, identityOf);
+  return [...mapByKnownKey(failures, identityOf)].flatMap(([identity, ownFailures]) => {
     const ownPasses = passesByIdentity.get(identity) ?? [];
     const split = splitOffRejectingNodes(ownFailures, ownPasses);
     if (split !== undefined) return split;

@@ -6,7 +6,7 @@ import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../con
 import { contentSchema } from '../../contracts/schemas.js';
 import { tokenLimitIn } from '../../contracts/token-limit.js';
 import { textOf } from '../../contracts/useful-completion.js';
-import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
+import { isPassedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { MARKER_IN_TEXT } from '../../model/cache-marker.js';
 import { memberName } from '../../model/member-result.js';
@@ -91,7 +91,7 @@ export const areOfSameModel = (a: Reply, b: Reply): boolean => a.members.length 
 
 const repliesByPrompt = memoizePerObject((view: RunView) => {
   const replies = chatsOf(view).flatMap(({ request }) => (request.step === undefined ? [] : (replyTo(view, request.key) ?? [])));
-  return groupedBy(replies, ({ prompt }) => prompt);
+  return mapByKnownKey(replies, ({ prompt }) => prompt);
 });
 
 /** Returns the replies to this prompt of a spec, without the repeats. They include the direct chats with members, which no result may cite. */

@@ -1,4 +1,5 @@
-import { isPassedCase, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
 import { isStraightToNode } from './failure-scope.js';
@@ -13,7 +14,7 @@ const membersKeyOf = ({ factors }: JudgedCase): string | undefined => factors.ca
 function callsOneRoute(view: RunView, test: JudgedCase): boolean {
   const steps = specOfCase(view, test)?.steps ?? [];
   const models = steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : []));
-  return unique(models).length === 1;
+  return uniq(models).length === 1;
 }
 
 /** True if the same identity passes on some node, and the route is known to have other members on every such node. */
@@ -35,5 +36,5 @@ export function nodesWithOtherMembers(view: RunView, failures: readonly JudgedCa
   const directFailures = failures.filter(isStraightToNode);
   const directPasses = tests.filter(isStraightToNode).filter(isPassedCase);
   const hasDrifted = directFailures.every((failure) => callsOneRoute(view, failure) && differsFromPassingNodes(failure, directPasses));
-  return hasDrifted ? unique(directFailures.flatMap(nodesOfFailedStep)) : [];
+  return hasDrifted ? uniq(directFailures.flatMap(nodesOfFailedStep)) : [];
 }

@@ -1,7 +1,7 @@
-import { uniqBy } from 'es-toolkit';
+import { uniq, uniqBy } from 'es-toolkit';
 import { completionDetails, hasThoughts } from '../../contracts/completion-details.js';
 import { ONE_WORD_PROMPT } from '../../engine/probes/chat.js';
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { parsedOrUndefined } from '../../specs/expect/values.js';
@@ -65,11 +65,11 @@ function wrongRepliesOf(view: RunView): readonly WrongReply[] {
 
 /** Different token limits cut one endless text at different places. */
 function groupByText(wrong: readonly WrongReply[]): readonly (readonly WrongReply[])[] {
-  const cutTexts = unique(wrong.flatMap(({ reply }) => (reply.isCutOff && reply.text !== '' ? reply.text : [])));
+  const cutTexts = uniq(wrong.flatMap(({ reply }) => (reply.isCutOff && reply.text !== '' ? reply.text : [])));
   const longestFirst = cutTexts.toSorted((a, b) => b.length - a.length);
   const wholeText = ({ text, isCutOff }: Reply): string =>
     (isCutOff && text !== '' ? longestFirst.find((longer) => longer.startsWith(text)) : undefined) ?? text;
-  return [...groupedBy(wrong, ({ reply }) => wholeText(reply)).values()];
+  return [...mapByKnownKey(wrong, ({ reply }) => wholeText(reply)).values()];
 }
 
 /** If the right replies are nearly as long as one that was cut off, the limit explains the failure. */
@@ -81,13 +81,13 @@ function hasControl(view: RunView, { reply, test }: WrongReply, provider: string
 
 function sameTextIn(view: RunView, group: readonly WrongReply[]): SameText | undefined {
   const replies = group.map(({ reply }) => reply);
-  const writers = replies.map(({ members }) => unique(members.map(({ provider }) => provider)));
+  const writers = replies.map(({ members }) => uniq(members.map(({ provider }) => provider)));
   const [provider] = writers.find((providers) => providers.length === 1) ?? [];
   if (provider === undefined || !writers.every((providers) => providers.includes(provider))) return undefined;
   // Two specs may send one prompt, and one spec may fill a variable into its prompt.
-  const prompts = unique(group.map(({ reply, test }) => (test === undefined ? ONE_WORD_PROMPT : reply.prompt)));
-  const promptCount = Math.min(prompts.length, unique(group.map(({ test: judged }) => judged?.test.part)).length);
-  const nodes = unique(replies.flatMap(({ chat, node }) => (chat.request.to.kind === 'node' ? (node ?? []) : []))).toSorted();
+  const prompts = uniq(group.map(({ reply, test }) => (test === undefined ? ONE_WORD_PROMPT : reply.prompt)));
+  const promptCount = Math.min(prompts.length, uniq(group.map(({ test: judged }) => judged?.test.part)).length);
+  const nodes = uniq(replies.flatMap(({ chat, node }) => (chat.request.to.kind === 'node' ? (node ?? []) : []))).toSorted();
   if (promptCount < 2 || nodes.length < 2) return undefined;
   const mayBeChance = group.every(({ reply, test }) => test !== undefined && mayBeChoice(reply));
   return !mayBeChance && group.some((wrong) => hasControl(view, wrong, provider)) ? { provider, promptCount, nodes } : undefined;

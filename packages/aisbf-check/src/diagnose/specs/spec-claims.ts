@@ -1,5 +1,5 @@
-import { maxBy } from 'es-toolkit';
-import { dataNumber, failsWith, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { maxBy, uniq } from 'es-toolkit';
+import { dataNumber, failsWith, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayPrecedeCall } from '../claims/unproven-call.js';
@@ -34,7 +34,7 @@ export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
 const specNameOf = ({ test }: JudgedCase): string | undefined => test.part;
 
-const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap((test) => specNameOf(test) ?? []));
+const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => uniq(failures.flatMap((test) => specNameOf(test) ?? []));
 
 const MAX_NAME_LENGTH_IN_TITLE = 80;
 
@@ -54,7 +54,7 @@ const tokenVariantsOf = (view: RunView, failures: readonly JudgedCase[]): readon
 /** Returns the value of the placeholder `answerers`: the providers that may have served these tests. */
 function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): string {
   const providers = failures.flatMap((failure) => possibleServingProviders(view, failure));
-  return joinAllNames(unique(providers));
+  return joinAllNames(uniq(providers));
 }
 
 /** Returns what both kinds of claim have. `facts` are lines of evidence, and `sourceFacts` name the provider or cache that responded. */
@@ -97,7 +97,7 @@ function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wordin
  * @example `Spec "a" fails`, `Spec "a" fails intermittently`, or with a clue `Spec "a" fails with a cut-off reply`
  */
 export function claimsWithoutScope(view: RunView, failures: readonly JudgedCase[], wording?: Wording): readonly Claim[] {
-  const failuresBySpec = groupedBy(failures, specNameOf);
+  const failuresBySpec = mapByKnownKey(failures, specNameOf);
   return [...failuresBySpec.values()].map((ofSpec) => claimAgainstSpec(view, ofSpec, wording));
 }
 

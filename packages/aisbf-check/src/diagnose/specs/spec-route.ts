@@ -1,8 +1,8 @@
+import { uniq } from 'es-toolkit';
 import type { Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { routeIdFor, routesOf, specRouteTo } from '../../engine/declared-routes.js';
 import { modelName } from '../../engine/probes/chat.js';
-import { unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { Action, Assertion, Spec, SpecStep } from '../../model/spec.js';
@@ -38,7 +38,7 @@ function isOrdinaryStep(step: SpecStep): boolean {
 /** Returns the name of the model, if all steps are ordinary chats with that one model. */
 function onlyModelOf({ steps }: Spec): string | undefined {
   if (!steps.every(isOrdinaryStep)) return undefined;
-  const [name, ...others] = unique(steps.map(({ action }) => modelOfAction(action)));
+  const [name, ...others] = uniq(steps.map(({ action }) => modelOfAction(action)));
   if (name === undefined || others.length > 0) return undefined;
   // A name with a variable, such as `{{username}}`, may stand for several models.
   return name.includes('{{') ? undefined : name;

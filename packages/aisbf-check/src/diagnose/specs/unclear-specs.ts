@@ -2,7 +2,7 @@ import { uniq, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { interpretResponse } from '../../contracts/reading.js';
 import { isUnidentified } from '../../contracts/refusals.js';
-import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
+import { isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { CONSISTENCY_CHECK, SPECS_CHECK, type Spec, type SpecWarning } from '../../model/spec.js';
@@ -86,7 +86,7 @@ interface UnclearLine {
 function unclearLines(view: RunView): readonly UnclearLine[] {
   const specs = view.ctx.cluster.specs ?? [];
   const warnings = specs.flatMap((spec) => warningsToReport(view, spec));
-  const warningsByPlace = groupedBy(warnings, ({ place }) => place);
+  const warningsByPlace = mapByKnownKey(warnings, ({ place }) => place);
   return [...warningsByPlace].map(([place, ofLine]) => ({
     place,
     specs: uniq(ofLine.map(({ specName }) => specName)),
@@ -119,7 +119,7 @@ function findingOf(view: RunView, lines: readonly UnclearLine[], check: string):
 }
 
 function findingsIn(view: RunView, check: string): readonly Finding[] {
-  const linesBySpecs = groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs));
+  const linesBySpecs = mapByKnownKey(unclearLines(view), ({ specs }) => JSON.stringify(specs));
   return [...linesBySpecs.values()].map((lines) => findingOf(view, lines, check));
 }
 

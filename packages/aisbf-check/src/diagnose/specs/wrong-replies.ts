@@ -1,4 +1,5 @@
-import { dataNumber, dataString, dataStrings, failedWith, providersOf, unique } from '../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { dataNumber, dataString, dataStrings, failedWith, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { providerOfMember } from '../../model/member-result.js';
 import type { Assertion, Expected, Spec } from '../../model/spec.js';
@@ -56,7 +57,7 @@ export function hasWrongContent(view: RunView, test: JudgedCase): boolean {
  */
 export function possibleServingProviders(view: RunView, test: JudgedCase): readonly string[] {
   const wrongMembers = wrongMembersOf([test]);
-  if (wrongMembers.length > 0) return unique(wrongMembers.map(providerOfMember));
+  if (wrongMembers.length > 0) return uniq(wrongMembers.map(providerOfMember));
   const knownProvider = dataString(test, 'servedProvider') ?? test.factors.provider;
   if (knownProvider !== undefined) return [knownProvider];
   // An autoselect route also calls a provider that only chooses the model. For such a route, `responders` lists those that can reply.

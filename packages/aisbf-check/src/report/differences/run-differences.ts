@@ -1,7 +1,7 @@
 import { uniqBy, without } from 'es-toolkit';
 import type { Difference } from '../../differences/difference.js';
 import { findDifferences } from '../../differences/find-differences.js';
-import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
+import { isPassedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { blocksRun } from '../../model/standing.js';
@@ -33,7 +33,7 @@ export function differencesOfRun({ view, findings, causes }: DiagnosedRun, { tes
     const owners = exitCode === 2 && blocksRun(standing) ? [HEADLINE, ...fingerprints] : fingerprints;
     return owners.map((owner) => ({ owner, testCase }));
   });
-  const byOwner = groupedBy(explanations, ({ owner }) => owner);
+  const byOwner = mapByKnownKey(explanations, ({ owner }) => owner);
   const failures = [HEADLINE, ...unwaived].flatMap((owner) => {
     const explained = byOwner.get(owner)?.map(({ testCase }) => testCase);
     return explained === undefined

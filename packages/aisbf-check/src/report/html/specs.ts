@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import type { Document } from '../document.js';
@@ -43,7 +43,7 @@ function specRow({ spec, result, latency, convergence }: SpecRow, marks: readonl
 }
 
 function specGrid(view: RunView, rows: readonly SpecRow[], suspects: readonly string[]): Markup {
-  const casesByName = new Map(casesBySpec(view).map(({ spec, cases }) => [spec.name, groupedBy(cases, columnOf)]));
+  const casesByName = new Map(casesBySpec(view).map(({ spec, cases }) => [spec.name, mapByKnownKey(cases, columnOf)]));
   const usedColumns = new Set([...casesByName.values()].flatMap((byColumn) => [...byColumn.keys()]));
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const marksOf = ({ spec }: SpecRow) => columns.map((column) => markOf(casesByName.get(spec.name)?.get(column) ?? []));

@@ -1,6 +1,6 @@
 import { ExportResultCode } from '@opentelemetry/core';
 import type { ReadableSpan, SpanExporter } from '@opentelemetry/sdk-trace';
-import { isError } from '../../model/is-error.js';
+import { isError, messageOf } from '../../model/is-error.js';
 import { plural } from '../../model/plural.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { toolCommand } from '../../model/tool-command.js';
@@ -49,7 +49,7 @@ export function describeExportError(error: unknown): string {
   if (error instanceof ExporterSetupError) return error.message;
   if (error instanceof ServiceError) return `${causeAndAdvice(error, 'check OTEL_EXPORTER_OTLP_ENDPOINT')}.`;
   const status = httpStatusOf(error);
-  const message = isError(error) ? error.message : String(error);
+  const message = messageOf(error);
   // The message of a gRPC error already begins with its code.
   const cause = status === undefined ? message : `HTTP ${status} ${message}`;
   return `${cause.replace(/\.$/, '')}. Please ${adviceFor(status)}.`;

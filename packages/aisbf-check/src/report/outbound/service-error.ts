@@ -1,3 +1,5 @@
+import { messageOf } from '../../model/is-error.js';
+
 /** The details of a failed request, from which the sender decides whether to retry. */
 export interface Failure extends ErrorOptions {
   /** The HTTP status. It is absent if there was no response. */
@@ -25,7 +27,7 @@ export class ServiceError extends Error {
 /** Returns an error's message as one line. A host with two addresses produces an `AggregateError` without a message, so its first error is used. */
 export function causeOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return causeOf(error.errors[0]);
-  return (error instanceof Error ? error.message : String(error)).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
+  return messageOf(error).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
 }
 
 /** Returns `CAUSE. Please ADVICE`. `defaultAdvice` applies if the error has no advice of its own. */

@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import { httpResponseOf } from '../../contracts/http-response.js';
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { type SpecFailure, specFailures, valuesOf } from './spec-failures.js';
@@ -22,7 +23,7 @@ export function failureKindOf(testCase: JudgedCase, view: RunView): string {
   return `${status} ${(isError ? received : expected) ?? reason}`;
 }
 
-const sortedKey = (values: readonly unknown[]): string => JSON.stringify(unique(values).toSorted());
+const sortedKey = (values: readonly unknown[]): string => JSON.stringify(uniq(values).toSorted());
 
 /** Failures of one kind may still have two causes, if they share neither their nodes nor their responses. */
 function splitByCause(ofKind: readonly SpecFailure[], view: RunView): readonly AlikeFailures[] {
@@ -43,6 +44,6 @@ function splitByCause(ofKind: readonly SpecFailure[], view: RunView): readonly A
 }
 
 export const alikeFailures = memoizePerObject((view: RunView): readonly AlikeFailures[] => {
-  const byKind = groupedBy(specFailures(view), ({ first }) => failureKindOf(first, view));
+  const byKind = mapByKnownKey(specFailures(view), ({ first }) => failureKindOf(first, view));
   return [...byKind.values()].flatMap((ofKind) => splitByCause(ofKind, view));
 });

@@ -1,4 +1,4 @@
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isJsonObject } from '../../model/json-value.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -52,7 +52,7 @@ const NO_SPEC = '';
 export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   if (all.length === 0) return [];
-  const byName = groupedBy(view.cases, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
+  const byName = mapByKnownKey(view.cases, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
   return all.flatMap((spec) => {
     const cases = byName.get(spec.name);
     return cases === undefined ? [] : [{ spec, cases }];

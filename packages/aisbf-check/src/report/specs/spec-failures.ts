@@ -1,8 +1,8 @@
-import { uniqBy } from 'es-toolkit';
+import { uniq, uniqBy } from 'es-toolkit';
 import { safeRerunCommand } from '../../diagnose/phrases/safe-commands.js';
 import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/next-command.js';
 import { toJson } from '../../engine/json.js';
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 import { describeMarkedPrompt } from '../../specs/send/chat-body.js';
@@ -48,16 +48,16 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
   const failuresWith = (status: 'fail' | 'unknown'): readonly SpecFailure[] =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
       const withStatus = cases.filter(({ result }) => result.status === status);
-      const groups = [...groupedBy(withStatus, groupKeyOf).values()];
+      const groups = [...mapByKnownKey(withStatus, groupKeyOf).values()];
       return groups.flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
     });
   return [...failuresWith('fail'), ...failuresWith('unknown')];
 }
 
 function targetsOf(cases: readonly JudgedCase[]): string {
-  const identities = unique(cases.map(({ test }) => test.identity));
+  const identities = uniq(cases.map(({ test }) => test.identity));
   const sharedIdentity = cases.length > 1 && identities.length === 1 ? identities[0] : undefined;
-  const targets = unique(cases.map(({ test }) => targetText(sharedIdentity === undefined ? test : { ...test, identity: undefined })));
+  const targets = uniq(cases.map(({ test }) => targetText(sharedIdentity === undefined ? test : { ...test, identity: undefined })));
   const more = targets.length > MAX_TARGETS ? `and ${targets.length - MAX_TARGETS} more` : '';
   return [targets.slice(0, MAX_TARGETS).join(', '), more, targetText({ identity: sharedIdentity })].filter(Boolean).join(' ');
 }
@@ -73,7 +73,7 @@ export const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismat
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
 function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDetails['fields'] {
-  const byValue = [...groupedBy(cases, (testCase) => valuesOf(testCase, view).received ?? '')].filter(([value]) => value !== '');
+  const byValue = [...mapByKnownKey(cases, (testCase) => valuesOf(testCase, view).received ?? '')].filter(([value]) => value !== '');
   return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, group]) => {
     const text = oneLine(value, MAX_TEXT_LENGTH);
     return ['received', byValue.length === 1 ? text : `${text} (${targetsOf(group)})`];

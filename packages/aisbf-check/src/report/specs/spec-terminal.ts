@@ -1,7 +1,7 @@
-import { partition } from 'es-toolkit';
+import { partition, uniq } from 'es-toolkit';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
 import type { Difference } from '../../differences/difference.js';
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -64,7 +64,7 @@ export function renderSpecList(options: SpecOptions, maxRows: number): string {
   return [renderCounts(specs, options), ...rowLines(rows, options), ...footer].join('\n');
 }
 
-const namesIn = ({ failures }: AlikeFailures): readonly string[] => unique(failures.map(({ spec }) => spec.name));
+const namesIn = ({ failures }: AlikeFailures): readonly string[] => uniq(failures.map(({ spec }) => spec.name));
 
 /** Lists the specs that neither passed nor are in a block. Those with the same result share a row. */
 export function renderOtherSpecs(blocks: readonly AlikeFailures[], options: SpecOptions, maxRows: number): string {
@@ -72,7 +72,7 @@ export function renderOtherSpecs(blocks: readonly AlikeFailures[], options: Spec
   if (specs === undefined) return '';
   const shown = new Set(blocks.flatMap(namesIn));
   const others = specs.filter(({ name, status }) => status !== 'pass' && !shown.has(name));
-  const groups = [...groupedBy(specRows(others, others.length).rows, ({ result }) => result).values()];
+  const groups = [...mapByKnownKey(specRows(others, others.length).rows, ({ result }) => result).values()];
   const rows = groups.slice(0, maxRows).flatMap(([row, ...alike]) => {
     if (row === undefined) return [];
     const more = alike.length === 0 ? '' : ` (and ${plural(alike.length, 'more spec')})`;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
-import { stageOf } from '../../checks/stages.js';
+import { stageOf } from '../../checks/catalogue.js';
 import { afterAll, observe, observeAll } from '../../engine/judging.js';
 import { bracketRequest } from '../../engine/probes/bracket.js';
 import { asNobody, getRequest, toNode } from '../../engine/probes/http.js';

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import type { StageOf } from '../../engine/catalogue.js';
+import type { StageOf } from '../../engine/check.js';
 import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';

@@ -10,6 +10,7 @@ import { valueFrom } from '../../engine/judging.js';
 import { probedNodes } from '../../engine/nodes.js';
 import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
 import { toNode } from '../../engine/probes/http.js';
+import { messageOf } from '../../model/is-error.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -241,7 +242,7 @@ export function skipIfHarmful(session: Session, request: HttpRequest): Outcome |
   return why === undefined ? hanging : withheldOutcome('would-trip-cooldown', why);
 }
 
-const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ? reason.message : String(reason));
+const reasonOf = ({ reason }: AbortSignal): string => messageOf(reason);
 
 export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;

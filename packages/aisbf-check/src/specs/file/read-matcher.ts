@@ -3,6 +3,7 @@ import { omitBy, pickBy } from 'es-toolkit';
 import { z } from 'zod';
 import { patternSource } from '../../contracts/user-pattern.js';
 import { didYouMean } from '../../model/did-you-mean.js';
+import { messageOf } from '../../model/is-error.js';
 import { isMap } from '../../model/json-value.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
@@ -70,8 +71,6 @@ const looksLikeCondition = (key: string): boolean =>
   isForeignCondition(key.toLowerCase());
 
 const anyJsonSchema = z.json();
-const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export function checkExpression(expression: string, report: (message: string) => void): void {
   // A `{{variable}}` may stand for a name or for an index, so the placeholders `x` and `0` are both tried. One of them must compile.
   const errors = ['x', '0'].map((standIn) => {
@@ -79,7 +78,7 @@ export function checkExpression(expression: string, report: (message: string) =>
       compile(withVariablePlaceholders(expression, standIn));
       return undefined;
     } catch (error) {
-      return reasonOf(error);
+      return messageOf(error);
     }
   });
   const compiles = errors.includes(undefined);
@@ -92,7 +91,7 @@ export function checkPattern(field: Field, pattern: string): void {
     new RegExp(patternSource(withVariablePlaceholders(pattern)));
   } catch (error) {
     // The engine's message repeats the pattern before the last colon. Only the cause after that colon is kept.
-    const cause = reasonOf(error).replace(/^.*: /s, '');
+    const cause = messageOf(error).replace(/^.*: /s, '');
     const reason = pattern.startsWith('(?i)')
       ? 'JavaScript has no (?i); write [Pp]aris for either case, or ignoreCase: true in a matcher'
       : cause;

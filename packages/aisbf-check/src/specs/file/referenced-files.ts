@@ -4,6 +4,7 @@ import { decodeText, isMisread, NOT_TEXT } from '../../cluster-file/decode-text.
 import { readAttachmentBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import { didYouMean } from '../../model/did-you-mean.js';
+import { messageOf } from '../../model/is-error.js';
 import type { JsonSchema } from '../../model/spec.js';
 import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
@@ -52,7 +53,7 @@ function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
 
 /** Shortens a message of the validator (Ajv), such as `schema is invalid: data/type must be ..., data/type must ...`. */
 const reasonOf = (error: unknown): string =>
-  (error instanceof Error ? error.message : String(error))
+  messageOf(error)
     .replace(/^(strict mode|schema is invalid): /, '')
     // This drops all problems after the first. It also drops the word "ignored", because the schema is rejected.
     .replace(/, data\/.*| ignored(?= in schema)/s, '')

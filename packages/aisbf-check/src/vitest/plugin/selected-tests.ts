@@ -1,6 +1,6 @@
 import { groupBy, isEqual, noop, sumBy } from 'es-toolkit';
 import type { Check, CheckContext } from '../../engine/check.js';
-import { groupedBy } from '../../judge/result-queries.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
 import { type CaseId, caseId } from '../../model/case-id.js';
 import type { SourceLocation, Spec } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -61,7 +61,7 @@ function testName(testCase: TestCase, spec: NamedSpec): string {
 /** A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */
 export function listSpecs(clusterAndChecks: Subject, declaringFile: string): readonly ListedSpec[] {
   const { cluster } = clusterAndChecks;
-  const casesByName = groupedBy(casesOf(clusterAndChecks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
+  const casesByName = mapByKnownKey(casesOf(clusterAndChecks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
   const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
   const nameAndTests = (name: string, spec: NamedSpec) => ({
     name: terminalText(name),

@@ -1,5 +1,6 @@
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../../../engine/choices.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { needMissing } from '../../../engine/results.js';
 import { accessMatrix, accessOf, accessPartName } from './access.js';
@@ -14,6 +15,8 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   layer: 'auth',
   severity: 'critical',
   version: 1,
+  stage: () => 'audit',
+  usualCost: () => [costOfReads(1)],
   notApplicable({ cluster }) {
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;

@@ -9,6 +9,7 @@ import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../../..
 import { LOGIN_SAFETY_READS, whyNotLogIn } from '../../../engine/safe-login.js';
 import type { Watcher } from '../../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
+import { readsIfChangesAllowed } from '../../cost-estimates.js';
 import { lagResult, possibleLag, REPLICA_READS } from '../../verify/shared-database/replica.js';
 import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
 import { type ChangeRules, judgeChanges } from './changes.js';
@@ -64,6 +65,9 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   layer: 'database',
   severity: 'error',
   version: 2,
+  stage: () => 'audit',
+  // A node gets 3 reloads, and 2 listings that show the change.
+  usualCost: readsIfChangesAllowed(5),
   notApplicable(ctx) {
     if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
     if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';

@@ -1,6 +1,7 @@
 import { httpResponseOf, responseView } from '../../../contracts/http-response.js';
 import { balancerRootRequests } from '../../../engine/balancer/balancer-roots.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
 import { type Judging, observe, observeAll, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { asNobody, factorsOf, toNode } from '../../../engine/probes/http.js';
@@ -61,6 +62,8 @@ export const crossOrigin: Check<CrossOriginKind> = defineCheck({
   layer: 'balancer',
   severity: 'warning',
   version: 1,
+  stage: () => 'audit',
+  usualCost: () => [costOfReads(1)],
   notApplicable: ({ cluster }) => (probedNodes(cluster).length === 0 ? 'every node is drained' : undefined),
   needs: () => [[]],
   cells: ({ cluster }) => [

@@ -45,6 +45,12 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   layer: 'auth',
   severity: 'error',
   version: 1,
+  stage: () => 'audit',
+  // The part `login` sends 1 request. The part `honoured` sends a node the sessions that up to 3 nodes created.
+  usualCost: ({ part, entry }, { cluster }) => {
+    if (entry === 'balancer') return [costOfReads(1 + SESSION_CONNECTIONS, 'dashboard through the balancer')];
+    return [costOfReads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)];
+  },
   notApplicable(ctx) {
     if ((ctx.cluster.dashboards ?? []).length === 0) return missingSettingReason('dashboard');
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;

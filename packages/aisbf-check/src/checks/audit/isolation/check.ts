@@ -1,11 +1,13 @@
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import type { TestCase } from '../../../model/test-case.js';
+import { ifSpending } from '../../cost-estimates.js';
 import { whyNoConcurrentClients } from './clients.js';
 import { concurrentCost, judgeConcurrent } from './concurrent.js';
 import type { IsolationKind } from './kind.js';
 import { globalRoutesOf } from './same-id.js';
 import { judgeTenants, tenantsCost, whyNoTenantCases } from './tenants.js';
+import { isolationCost } from './usual-cost.js';
 
 function tenantCases(ctx: CheckContext): readonly TestCase[] {
   if (whyNoTenantCases(ctx) !== undefined) return [];
@@ -30,6 +32,8 @@ export const isolation: Check<IsolationKind> = defineCheck({
   layer: 'cache',
   severity: 'critical',
   version: 1,
+  stage: () => 'audit',
+  usualCost: ifSpending(isolationCost),
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     const [noTenantsReason, noClientsReason] = [whyNoTenantCases(ctx), whyNoConcurrentClients(ctx)];

@@ -7,6 +7,7 @@ import { judgePart } from './judge-part.js';
 import type { PrivateResponsesKind } from './kind.js';
 import { protectedPaths } from './protected-paths.js';
 import { protectedPathRound, sendingOrderOf } from './rounds.js';
+import { privateResponsesCost } from './usual-cost.js';
 
 const CHECK = 'private-responses';
 
@@ -20,6 +21,8 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   layer: 'balancer',
   severity: 'critical',
   version: 1,
+  stage: () => 'audit',
+  usualCost: privateResponsesCost,
   notApplicable({ cluster }) {
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
     if (cluster.entry === undefined) return missingSettingReason('entry');

@@ -91,7 +91,7 @@ function* judgeRound(ctx: CheckContext, { protectedPath, ownerRequests, otherReq
     );
   }
   if (withContent.length > 0)
-    return unknown('inconclusive', `the nodes allow anyone to read ${path}, so it proves nothing`, evidence, {
+    return unknown('inconclusive', `the nodes allow anyone to read ${path}, so this path cannot show a leak`, evidence, {
       because: 'authentication-off',
     });
   if (areInterceptedByGateway([...ownerExchanges, ...otherExchanges]))
@@ -102,7 +102,7 @@ function* judgeRound(ctx: CheckContext, { protectedPath, ownerRequests, otherReq
     });
   const didOthersGetResponse = otherObservations.some((observation) => httpResponseOf(observation) !== undefined);
   if (ownerContent.length === 0 || !didOthersGetResponse)
-    return unknown('inconclusive', `${owner.id} cannot read ${path} through the balancer, so it proves nothing`, evidence, {
+    return unknown('inconclusive', `${owner.id} cannot read ${path} through the balancer, so this path cannot show a leak`, evidence, {
       because: 'not-accepted',
     });
   return pass(`only ${owner.id} read GET ${path} through the balancer`, evidence);

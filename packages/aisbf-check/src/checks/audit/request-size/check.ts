@@ -1,6 +1,7 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
 import { httpResponseOf } from '../../../contracts/http-response.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { end, type Judging, observe, observeAll } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
@@ -81,6 +82,8 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
   layer: 'balancer',
   severity: 'error',
   version: 2,
+  stage: () => 'audit',
+  usualCost: () => [costOfReads(1)],
   notApplicable({ cluster }) {
     if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;

@@ -5,6 +5,7 @@ import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { mutatesNotAllowed, needMissing, unknown } from '../../../engine/results.js';
 import { maxPollsWithin } from '../../../engine/retries.js';
+import { readsIfChangesAllowed } from '../../cost-estimates.js';
 import { settingMissingForCanary } from '../../verify/shared-database/canary-row.js';
 import { type ChangeName, changeNames, changeTokenAndPollNodes } from '../../verify/shared-database/token-lifecycle.js';
 import { type ChangeKind, type ChangeRules, judgeChanges } from '../config-convergence/changes.js';
@@ -34,6 +35,9 @@ export const revocation: Check<ChangeKind> = defineCheck({
   layer: 'auth',
   severity: 'critical',
   version: 2,
+  stage: () => 'audit',
+  // A test token is changed 4 times, and is tried after each change.
+  usualCost: readsIfChangesAllowed(4),
   notApplicable(ctx) {
     if (isAuthenticationOff(ctx.cluster)) return AUTHENTICATION_OFF;
     const missing = settingMissingForCanary(ctx);

@@ -1,5 +1,6 @@
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import { declaredWorkers, declaresSeveralWorkers } from '../../../engine/choices.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
 import { afterAll, type Judging, type Responses } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { fail, notApplicable, notEvaluated, pass, unknown } from '../../../engine/results.js';
@@ -7,6 +8,7 @@ import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import type { SeparateProcessesKind, Separation } from './kind.js';
 import { evidenceOf, identifyNodeProcesses, maxRequestsPerNode } from './separations.js';
+import { CONNECTIONS } from './workers.js';
 
 const CHECK = 'separate-processes';
 
@@ -95,6 +97,8 @@ export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   layer: 'node',
   severity: 'error',
   version: 3,
+  stage: () => 'audit',
+  usualCost: () => [costOfReads(CONNECTIONS.usual)],
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined),
   needs: () => [[]],
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),

@@ -15,6 +15,7 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   layer: 'node',
   severity: 'error',
   version: 1,
+  stage: () => 'audit',
   notApplicable({ cluster }) {
     if (cluster.rateLimit === undefined) return missingSettingReason('rateLimit');
     return probedNodes(cluster).length < 2 ? 'with one node both ways of counting are the same' : undefined;

@@ -1,10 +1,12 @@
 import { readCountBeforeChat, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { chatsFor } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { routesOf } from '../../../engine/declared-routes.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
 import { SPEC_STREAMS, streamingSpecs, testsSpecStreams } from '../../../engine/streaming-specs.js';
+import { ifSpending } from '../../cost-estimates.js';
 import { judgeStreams } from './judge-streams.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
@@ -23,6 +25,8 @@ export const streaming: Check<StreamingKind> = defineCheck({
   layer: 'route',
   severity: 'error',
   version: 1,
+  stage: () => 'audit',
+  usualCost: ifSpending((testCase) => (testsSpecStreams(testCase) ? [] : [chatsFor('streams arrive whole and unbuffered', 1)])),
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return streamPairs(ctx).length === 0 && !hasSpecStreams(ctx)

@@ -6,6 +6,7 @@ import { fail, pass, unknown } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { noRequests } from '../../cost-estimates.js';
 import { seemToDifferByMoreThan, surelyAgreeWithin, surelyDifferByMoreThan } from './bounds.js';
 import { type Clock, clockRequest, clocksOf, MAX_CLOCK_REQUESTS } from './clocks.js';
 import { compareClock } from './comparison.js';
@@ -94,6 +95,7 @@ export const clockSkew: Check<ClockSkewKind> = defineCheck({
   layer: 'node',
   severity: 'error',
   version: 2,
+  usualCost: noRequests,
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return clocksOf(ctx).length < 2 ? 'there is only one clock' : undefined;

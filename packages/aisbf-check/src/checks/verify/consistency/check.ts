@@ -1,6 +1,6 @@
 import { omit } from 'es-toolkit';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
-import { costCounter } from '../../../engine/cost-parts.js';
+import { costCounter, costOfReads } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { toNode } from '../../../engine/probes/http.js';
@@ -37,6 +37,7 @@ export const consistency: Check<ItemKind> = defineCheck<ItemKind>({
   layer: 'node',
   severity: 'error',
   version: 1,
+  usualCost: () => [costOfReads(1)],
   notApplicable({ cluster }) {
     if (cluster.consistency.length === 0) return missingSettingReason('consistency');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;

@@ -1,6 +1,7 @@
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed } from '../../../engine/nodes.js';
+import { noRequests } from '../../cost-estimates.js';
 import { SLOW_WRITE_CHATS } from '../../watch/database-state/slow-writes.js';
 import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from '../../watch/database-state/speed.js';
 import { STALL_REQUESTS } from '../../watch/database-state/stalls.js';
@@ -31,6 +32,8 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   layer: 'database',
   severity: 'error',
   version: 1,
+  stage: ({ part }) => (part === 'speed' ? 'watch' : 'verify'),
+  usualCost: noRequests,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
   needs: () => [[]],
   cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),

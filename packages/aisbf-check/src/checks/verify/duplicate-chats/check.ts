@@ -7,6 +7,7 @@ import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { needMissing, notApplicable, pass, spendsNotAllowed, unknown } from '../../../engine/results.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { ifSpending } from '../../cost-estimates.js';
 import { responseKeys } from './cached-response.js';
 import {
   CONFIRMATION_ROUNDS,
@@ -18,6 +19,7 @@ import {
 import { cachedForMs, extraRowWaitMs, newUsageRows, rowCountingBracket, withRowsCounted } from './count-rows.js';
 import type { DuplicateChatsKind } from './kind.js';
 import { casesWithOneUsageRow } from './subjects.js';
+import { duplicateChatsCost } from './usual-cost.js';
 
 const CHECK = 'duplicate-chats';
 type Result = TestResult<DuplicateChatsKind>;
@@ -69,6 +71,7 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
   layer: 'balancer',
   severity: 'error',
   version: 1,
+  usualCost: ifSpending(duplicateChatsCost),
   notApplicable(ctx) {
     if (ctx.cluster.entry === undefined) return missingSettingReason('entry');
     if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');

@@ -8,6 +8,7 @@ import { judgeEnvironment, neighboursWithToken } from './environment.js';
 import type { IdentitiesKind } from './kind.js';
 import { judgeUnknownCaller, withoutToken, withWrongToken } from './rejected.js';
 import { judgeIdentityRow } from './row.js';
+import { identitiesCost } from './usual-cost.js';
 import { judgeOpenNode } from './without-authentication.js';
 
 const CHECK = 'identities';
@@ -50,6 +51,7 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   layer: 'auth',
   severity: 'error',
   version: 1,
+  usualCost: identitiesCost,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
   isBeyondTitle: ({ part }) => part === ROW || part === ENVIRONMENT,
   needs: () => [[]],

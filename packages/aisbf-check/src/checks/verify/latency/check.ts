@@ -1,4 +1,5 @@
 import { fail, pass } from '../../../engine/results.js';
+import { ifSpending, routeTestCost } from '../../cost-estimates.js';
 import { routeLimitCheck } from '../route-limit.js';
 
 /** The results cite no probes of their own, because `routeLimitCheck` adds the chats as evidence. */
@@ -9,6 +10,7 @@ export const latency = routeLimitCheck({
   title: 'every route responds within its latency limit at every declared address',
   layer: 'route',
   version: 2,
+  usualCost: ifSpending(routeTestCost),
   declares: 'latency',
   limitOf: ({ maxLatencyMs }) => maxLatencyMs,
   // One late response may be due to a machine pause, a garbage collection or a model being loaded, so the chat is repeated.

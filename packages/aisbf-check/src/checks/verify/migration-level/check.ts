@@ -5,6 +5,7 @@ import { fail, pass, unknown } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import { digest } from '../../../model/key.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { noRequests } from '../../cost-estimates.js';
 import { columnsRequest, missingColumns } from './columns.js';
 
 export interface MigrationLevelKind {
@@ -50,6 +51,7 @@ export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
   layer: 'database',
   severity: 'error',
   version: 1,
+  usualCost: noRequests,
   notApplicable(ctx) {
     if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
     return Object.keys(ctx.contract.requiredColumns).length === 0 ? 'the contract names no columns' : undefined;

@@ -12,6 +12,7 @@ import type { TestResult } from '../../../model/test-result.js';
 import { judgeConnections } from '../../watch/node-health/connections.js';
 import { judgeConsistentResponses, maxSteadyCompletions, maxSteadyRequests } from '../../watch/node-health/steady.js';
 import type { NodeHealthKind } from './kind.js';
+import { nodeHealthCost } from './usual-cost.js';
 
 const CHECK = 'node-health';
 const CONNECTIONS = 'connections';
@@ -49,6 +50,8 @@ export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   layer: 'node',
   severity: 'error',
   version: 1,
+  stage: ({ part }) => (part === 'connections' || part === 'steady' ? 'watch' : 'verify'),
+  usualCost: nodeHealthCost,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
   untested: (ctx) =>
     healthProbeOf(ctx).endpoint === 'root' ? missingSettingReason('global', 'only a global token may request /health').why : undefined,

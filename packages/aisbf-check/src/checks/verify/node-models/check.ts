@@ -3,6 +3,7 @@ import { type Check, defineCheck } from '../../../engine/check.js';
 import { nodeEndpoint } from '../../../engine/endpoint.js';
 import { globalIdentities, probedNodes } from '../../../engine/nodes.js';
 import { fail, notEvaluated, pass } from '../../../engine/results.js';
+import { endpointReadCost } from '../../cost-estimates.js';
 
 /** `empty` means that a listing has no model. */
 export interface NodeModelsKind {
@@ -23,6 +24,7 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
   layer: 'node',
   severity: 'error',
   version: 1,
+  usualCost: endpointReadCost,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
   needs: () => [[]],
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => LISTINGS.map((part) => ({ check: CHECK, node: id, part }))),

@@ -6,7 +6,8 @@ import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
-import { specChatFor } from '../specs/route-call.js';
+import { ifSpending, routeTestCost } from '../../cost-estimates.js';
+import { specChatFor, specThatCalls } from '../specs/route-call.js';
 
 const CHECK = 'route-matrix';
 
@@ -16,6 +17,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   layer: 'route',
   severity: 'error',
   version: 3,
+  usualCost: ifSpending((testCase, ctx) => (specThatCalls(ctx, testCase) === undefined ? routeTestCost(testCase, ctx) : [])),
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return ctx.cluster.routes.length === 0 ? missingSettingReason('routes') : undefined;

@@ -4,12 +4,14 @@ import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
 import type { TestCase } from '../../../model/test-case.js';
+import { ifSpending } from '../../cost-estimates.js';
 import { judgeOwnText, specsByPart } from '../specs/own-text.js';
 import { worstCase, worstCaseParts } from './cost.js';
 import { judgeReadAndFindFaultyNode } from './faulty-node.js';
 import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeLifetime } from './lifetimes.js';
+import { sharedCacheCost } from './usual-cost.js';
 import { judgeCacheWrite } from './write.js';
 
 const CHECK = 'shared-cache';
@@ -42,6 +44,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   layer: 'cache',
   severity: 'error',
   version: 1,
+  usualCost: ifSpending(sharedCacheCost),
   // Returns why the check does not apply, or undefined if it does.
   notApplicable({ cluster }) {
     const { redis } = cluster;

@@ -11,6 +11,7 @@ import { judgeNode, permissionsForProof } from './judge-node.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { judgeNeighbour, neighbourOfPart, partOfNeighbour, testedNeighbours } from './neighbour.js';
 import { judgeSchema } from './schema.js';
+import { sharedDatabaseCost } from './usual-cost.js';
 import { judgeVisibleSchemas } from './visible-schemas.js';
 
 const CHECK = 'shared-database';
@@ -53,6 +54,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   layer: 'database',
   severity: 'error',
   version: 2,
+  usualCost: sharedDatabaseCost,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
   needs: neededPermissions,
   // A report shows the check as skipped if a test case has no result. This exempts those that are not about the nodes' database.

@@ -5,6 +5,7 @@ import { tlsRequest } from '../../../engine/probes/tls.js';
 import { destinationName } from '../../../model/key.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { noRequests } from '../../cost-estimates.js';
 import { judgeCertificate } from './certificate.js';
 import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './destinations.js';
 import { handshake } from './handshake.js';
@@ -37,6 +38,7 @@ export const tls: Check<TlsKind> = defineCheck({
   layer: 'network',
   severity: 'error',
   version: 1,
+  usualCost: noRequests,
   notApplicable: (ctx) => (httpsDestinations(ctx).length === 0 ? 'no https address is declared' : undefined),
   needs: () => [[]],
   cells(ctx) {

@@ -2,13 +2,15 @@ import { balancerRootRequests, directRootRequests } from '../../../engine/balanc
 import { areValidatedByGateway } from '../../../engine/balancer/closed-root.js';
 import { sendRootTraffic, withServingNodes } from '../../../engine/balancer/root-traffic.js';
 import { type Check, defineCheck } from '../../../engine/check.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { notApplicable, skippedForMissingSetting, withData } from '../../../engine/results.js';
+import { balancerRootCost, connectionCost } from '../../cost-estimates.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery } from '../delivery.js';
 import { requestsAfterPauses, sendRootsAfterPauses } from './after-pauses.js';
-import { judgeClientHeaders, MAX_CLIENT_REQUESTS } from './client-headers.js';
+import { clientChats, judgeClientHeaders, MAX_CLIENT_REQUESTS } from './client-headers.js';
 import { maxDelayRequests, withDelayPattern } from './delays.js';
 import { freshClientRoots } from './fresh-clients.js';
 import type { BalancerParityKind } from './kind.js';
@@ -28,6 +30,11 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   layer: 'balancer',
   severity: 'error',
   version: 1,
+  stage: () => 'watch',
+  usualCost: ({ node }, ctx) =>
+    node === undefined
+      ? [balancerRootCost(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length + clientChats(ctx).length)]
+      : [connectionCost(node, ctx)],
   notApplicable({ cluster }) {
     if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;

@@ -48,7 +48,7 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
   if (reachedNodes.length === 0)
     return skippedForMissingSetting('upstreamHeader', `only one node was seen to respond, so ${node} is not judged`, evidence);
   if (reachedNodes.length === 1) {
-    const reason = `${affinityText}, and so did those of other clients sent from here: affinity or a standby looks like this, so ${node} is not judged`;
+    const reason = `${affinityText}; the same holds for other clients on this machine. The balancer may use affinity, or ${node} may be a standby, so it is not judged`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'one-node-only' });
   }
   if (isAffinityByToken(allRequests)) {

@@ -1,6 +1,7 @@
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { unknown } from '../../../engine/results.js';
+import { noRequests } from '../../cost-estimates.js';
 import { judgeKeyRetention, MAX_ENTRIES } from './key-retention.js';
 import type { RedisHealthKind } from './kind.js';
 import { judgeLatency } from './latency.js';
@@ -24,6 +25,8 @@ export const redisHealth: Check<RedisHealthKind> = defineCheck({
   layer: 'cache',
   severity: 'error',
   version: 1,
+  stage: () => 'watch',
+  usualCost: noRequests,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
   needs: () => [['mutates']],
   cells: () => Object.keys(JUDGES).map((part) => ({ check: CHECK, part })),

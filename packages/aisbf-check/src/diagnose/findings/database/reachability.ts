@@ -235,7 +235,7 @@ export const nodeCannotReachDatabase = {
 
 export const noNodeReachesDatabase = {
   id: 'no-node-reaches-database',
-  title: 'Every node fails requests that need MySQL, which responds from here',
+  title: "MySQL responds to this machine, but every node's requests to it fail",
   likely: FAILED_LOOK_UP_CAUSES,
   severity: 'critical',
   layer: 'network',

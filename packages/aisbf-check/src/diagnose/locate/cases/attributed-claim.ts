@@ -1,5 +1,5 @@
-import { uniqBy } from 'es-toolkit';
-import { dataString, failsWith, isChat, isFailedCase, isPassedCase, unique } from '../../../judge/result-queries.js';
+import { uniq, uniqBy } from 'es-toolkit';
+import { dataString, failsWith, isChat, isFailedCase, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { makeClaim } from '../../claims/make-claim.js';
@@ -15,7 +15,7 @@ import type { Claim } from '../../rule.js';
 import type { Attribution } from './attribution.js';
 import { mayBeChance } from './observations.js';
 
-const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => unique(suspects.map(({ factor }) => factor));
+const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => uniq(suspects.map(({ factor }) => factor));
 
 /** Formats suspects for a sentence, such as `nodes a, b with route quick`. Several suspects of one factor are a group that fails together. */
 function formatSuspects(suspects: readonly Suspect[]): string {
@@ -84,7 +84,7 @@ function storeCorrelationFinding(view: RunView, { level }: Suspect, { rivals }: 
   return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
-const failedChecksOf = ({ cases }: Attribution): readonly string[] => unique(cases.map((judged) => judged.test.check));
+const failedChecksOf = ({ cases }: Attribution): readonly string[] => uniq(cases.map((judged) => judged.test.check));
 
 const MAX_CHECKS_IN_TITLE = 3;
 
@@ -115,7 +115,7 @@ function areServerErrors(view: RunView, { cases }: Attribution): boolean {
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
   const { culprits, cases, rivals, kind } = attribution;
   if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
-  const [provider, ...otherProviders] = unique(cases.filter(isFailedCase).map(({ factors }) => factors.provider));
+  const [provider, ...otherProviders] = uniq(cases.filter(isFailedCase).map(({ factors }) => factors.provider));
   const usedOneProvider = provider !== undefined && otherProviders.length === 0;
   const hasProviderRival = rivals.flat().some(({ factor }) => factor === 'provider');
   if (!usedOneProvider || hasProviderRival) return attribution;

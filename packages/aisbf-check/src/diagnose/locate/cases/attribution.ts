@@ -1,4 +1,5 @@
-import { groupedBy, providersOf, servingNodeOf, unique } from '../../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { mapByKnownKey, providersOf, servingNodeOf } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
 import { isProviderCode } from '../../facts/controls.js';
@@ -96,7 +97,7 @@ export function mergeBySuspects(attributions: readonly Attribution[]): readonly 
   for (const attribution of attributions) {
     const key = JSON.stringify(attribution.culprits);
     const earlier = bySuspects.get(key);
-    bySuspects.set(key, earlier === undefined ? attribution : { ...earlier, cases: unique([...earlier.cases, ...attribution.cases]) });
+    bySuspects.set(key, earlier === undefined ? attribution : { ...earlier, cases: uniq([...earlier.cases, ...attribution.cases]) });
   }
   return [...bySuspects.values()];
 }
@@ -111,7 +112,7 @@ function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<
     culprits: [WHOLE_CLUSTER_SUSPECT],
     rivals: [],
     doubtful: [],
-    cases: unique(nodeAttributions.flatMap(({ cases }) => cases)),
+    cases: uniq(nodeAttributions.flatMap(({ cases }) => cases)),
   };
   return [wholeCluster, ...attributions.filter((one) => !nodeAttributions.includes(one))];
 }
@@ -119,13 +120,13 @@ function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<
 /** Adds to each attribution the unattributed failures that come from the same response. Several checks may evaluate one response. */
 function withSameResponses(found: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
   const attributedCases = new Set(found.flatMap((one) => one.cases));
-  const unattributedByResponse = groupedBy(
+  const unattributedByResponse = mapByKnownKey(
     cases.filter((testCase) => isFailure(testCase) && !attributedCases.has(testCase)),
     ({ result }) => result.evidence[0],
   );
   return found.map((attribution) => ({
     ...attribution,
-    cases: unique([
+    cases: uniq([
       ...attribution.cases,
       ...attribution.cases.flatMap(({ result }) => unattributedByResponse.get(result.evidence[0] ?? '') ?? []),
     ]),
@@ -162,7 +163,7 @@ function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: St
     const faultyNode = hasSeveralNodes ? undefined : nodeAttributions.find(canAbsorbStore);
     const kept = faultyNode ?? store;
     const absorbed = faultyNode === undefined ? nodeAttributions : [store];
-    result[result.indexOf(kept)] = { ...kept, cases: unique([kept, ...absorbed].flatMap(({ cases }) => cases)) };
+    result[result.indexOf(kept)] = { ...kept, cases: uniq([kept, ...absorbed].flatMap(({ cases }) => cases)) };
     for (const attribution of absorbed) result.splice(result.indexOf(attribution), 1);
   }
   return result;
@@ -182,7 +183,7 @@ function mergePrivateProviders(attributions: readonly Attribution[], cases: read
     );
     const identityAttribution = result[identityIndex];
     if (identitiesOfProvider.size !== 1 || identityAttribution === undefined) continue;
-    result[identityIndex] = { ...identityAttribution, cases: unique([...identityAttribution.cases, ...attribution.cases]) };
+    result[identityIndex] = { ...identityAttribution, cases: uniq([...identityAttribution.cases, ...attribution.cases]) };
     result.splice(result.indexOf(attribution), 1);
   }
   return result;
@@ -200,7 +201,7 @@ export function attributeRemainder(
   );
   const found = causes
     .map((cause) => {
-      const failedCases = unique(cause.failures.flatMap((index) => observedCases[index]?.test ?? []));
+      const failedCases = uniq(cause.failures.flatMap((index) => observedCases[index]?.test ?? []));
       return attributionOf(cause, failedCases, storesOf);
     })
     .filter(({ kind, cases }) => kind !== 'unattributed' && cases.length > 0);

@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import {
   dataNumber,
   dataObject,
@@ -7,7 +8,6 @@ import {
   isFailedCase,
   numberAtKey,
   type ResultCode,
-  unique,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import type { Json } from '../../../model/test-result.js';
@@ -40,7 +40,7 @@ interface Paths {
 /** A read from the shared cache also involves the node that wrote the entry. */
 function involvedNodes(testCase: JudgedCase, node: string | undefined): readonly string[] {
   const writer = dataString(testCase, 'writer');
-  return node !== undefined ? [node] : unique([...levelsOf(testCase, 'node'), ...(writer === undefined ? [] : [writer])]);
+  return node !== undefined ? [node] : uniq([...levelsOf(testCase, 'node'), ...(writer === undefined ? [] : [writer])]);
 }
 
 function involvedLevels(
@@ -50,7 +50,7 @@ function involvedLevels(
   { selfIdentifying }: Paths,
 ): readonly string[] {
   if (factor === 'node') return involvedNodes(testCase, node);
-  return factor === 'provider' ? possibleServingProviders(testCase, selfIdentifying) : unique(levelsOf(testCase, factor));
+  return factor === 'provider' ? possibleServingProviders(testCase, selfIdentifying) : uniq(levelsOf(testCase, factor));
 }
 
 /** If several components of one kind are possible, each gets an equal share. */
@@ -63,7 +63,7 @@ function exposuresOf(judged: JudgedCase, node: string | undefined, paths: Paths)
   const { byCheck, byToken } = paths.storesOf(judged);
   return [
     ...levels,
-    ...unique([...byCheck, ...byToken]).map((level) => ({ factor: 'store' as const, level })),
+    ...uniq([...byCheck, ...byToken]).map((level) => ({ factor: 'store' as const, level })),
     { factor: 'check', level: check },
     // A check may have several parts, and a cause may affect only one of them.
     { factor: 'check', level: `${check}/${part}` },

@@ -1,4 +1,4 @@
-import { mapValues } from 'es-toolkit';
+import { mapValues, uniq } from 'es-toolkit';
 import {
   directCasesOn,
   isFailedCase,
@@ -7,7 +7,6 @@ import {
   isUser,
   probedNodesOf,
   servingNodeOf,
-  unique,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { CaseId } from '../../../model/case-id.js';
@@ -51,13 +50,13 @@ const declaredStores = (view: RunView, testCase: JudgedCase): NeededStores =>
 function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly Attribution[] {
   const needsDatabase = (testCase: JudgedCase): boolean => Object.values(neededStores(view, testCase)).flat().includes('mysql');
   const errors = cases.filter(isNodesOwnError);
-  const nodes = unique(errors.flatMap((testCase) => servingNodeOf(testCase) ?? []));
+  const nodes = uniq(errors.flatMap((testCase) => servingNodeOf(testCase) ?? []));
   const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   // A node that waits for MySQL while it looks up a token also blocks requests that do not need MySQL.
   const failsToLookUp = (node = ''): boolean => errors.some((error) => isTokenProbe(error) && error.test.node === node);
   const waiting = cases.filter((judged) => timedOut(judged) && failsToLookUp(judged.test.node));
-  const callers = unique([...errors.flatMap(({ test }) => test.identity ?? []), ...waiting.map(({ test }) => test.identity)]);
+  const callers = uniq([...errors.flatMap(({ test }) => test.identity ?? []), ...waiting.map(({ test }) => test.identity)]);
   // Some nodes may fail only because their link to MySQL is broken. A node that serves a user has looked up the token, so its link works.
   const servesSomeUser = (node: string): boolean =>
     directCasesOn(view, node).some((judged) => isPassedCase(judged) && isUser(view, judged.test.identity));

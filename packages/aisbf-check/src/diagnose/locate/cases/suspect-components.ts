@@ -1,4 +1,5 @@
-import { providersOf, servingNodeOf, unique } from '../../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { providersOf, servingNodeOf } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
@@ -20,7 +21,7 @@ function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Su
   const sharedSuspect = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {
     const levelLists = cases.map((testCase) => levelsOf(testCase));
     if (levelLists.some((levels) => levels.length !== 1)) return undefined;
-    const [level, ...otherLevels] = unique(levelLists.flat());
+    const [level, ...otherLevels] = uniq(levelLists.flat());
     return level !== undefined && otherLevels.length === 0 ? { factor, level } : undefined;
   };
   const nodesOfCase = (testCase: JudgedCase): readonly string[] => {

@@ -1,5 +1,6 @@
+import { uniq } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
-import { failedWith, unique } from '../../../judge/result-queries.js';
+import { failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
 import { plural } from '../../../model/plural.js';
@@ -56,7 +57,7 @@ function withCasesAndSeverityOf(formerClaims: readonly Claim[], claim: Claim): C
 }
 
 const nodeNamesOf = (chats: readonly Exchange[]): string =>
-  unique(chats.map((chat) => nodeOfChat(chat) ?? 'the balancer'))
+  uniq(chats.map((chat) => nodeOfChat(chat) ?? 'the balancer'))
     .toSorted()
     .join(', ');
 

@@ -1,6 +1,6 @@
-import { intersection, isEqual, uniqWith } from 'es-toolkit';
+import { intersection, isEqual, uniq, uniqWith } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
-import { groupedBy, probedNodesOf, unique } from '../../../judge/result-queries.js';
+import { mapByKnownKey, probedNodesOf } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { suspectsName } from '../../../model/fingerprint.js';
@@ -31,7 +31,7 @@ export const requireControlsForProviders: ReviseClaims = (view, proposed) => {
   // The comparison does not apply to a run that was made from several vantage points.
   if (view.vantages !== undefined) return claims;
   // A claim without such a provider is in no group, and stays as it is.
-  const pathClaimsByProvider = groupedBy(claims, (claim) => providerFailingOnPath(view, claim));
+  const pathClaimsByProvider = mapByKnownKey(claims, (claim) => providerFailingOnPath(view, claim));
   for (const [provider, pathClaims] of pathClaimsByProvider) claims = blamePathOrProvider(view, claims, provider, pathClaims);
   return claims;
 };
@@ -95,7 +95,7 @@ function failsOnlyOnPath(view: RunView, pathClaims: readonly Claim[], { atSuspec
   if (passesOnlyElsewhere && atSuspects.failed.some(isRepeatedControl)) return true;
   const failureRate = { failed: atSuspects.failed.length, of: atSuspects.failed.length + atSuspects.passed.length };
   // The more ways there are to pick that many nodes, the likelier it is that some pick has all failures by chance.
-  const suspectedNodes = unique(pathClaims.flatMap((claim) => suspectsOf(claim, 'node')));
+  const suspectedNodes = uniq(pathClaims.flatMap((claim) => suspectsOf(claim, 'node')));
   const waysToPickNodes = binomialCoefficient(probedNodesOf(view).length, suspectedNodes.length);
   return isBeyondChance(failureRate, elsewhere.passed.length, waysToPickNodes);
 }

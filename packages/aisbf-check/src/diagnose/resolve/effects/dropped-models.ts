@@ -1,5 +1,5 @@
-import { difference, intersection, isSubset } from 'es-toolkit';
-import { probedNodesOf, unique } from '../../../judge/result-queries.js';
+import { difference, intersection, isSubset, uniq } from 'es-toolkit';
+import { probedNodesOf } from '../../../judge/result-queries.js';
 import type { RunView } from '../../../judge/run-view.js';
 import { chatsOf, nodeOfChat } from '../../facts/chats.js';
 import { jsonFrom } from '../../facts/node-listings.js';
@@ -21,11 +21,11 @@ function gapsInModelLists(view: RunView): readonly Gap[] {
     const listing = jsonFrom(view, node, contract.endpoints.models.path);
     return listing === undefined ? [] : { node, ids: contract.modelIdsOf(listing) };
   });
-  const allIds = unique(lists.flatMap(({ ids }) => ids));
+  const allIds = uniq(lists.flatMap(({ ids }) => ids));
   const missing = lists.flatMap(({ node, ids }) => difference(allIds, ids).map((id) => ({ node, provider: id.split('/')[0] ?? '' })));
-  return unique(missing.map(({ provider }) => provider)).map((provider) => ({
+  return uniq(missing.map(({ provider }) => provider)).map((provider) => ({
     provider,
-    nodes: unique(missing.filter((one) => one.provider === provider).map(({ node }) => node)),
+    nodes: uniq(missing.filter((one) => one.provider === provider).map(({ node }) => node)),
   }));
 }
 

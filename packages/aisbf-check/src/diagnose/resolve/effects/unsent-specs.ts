@@ -1,4 +1,5 @@
-import { casesWithIds, unique } from '../../../judge/result-queries.js';
+import { uniq } from 'es-toolkit';
+import { casesWithIds } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { plural } from '../../../model/plural.js';
 import { STALLED_CHAT_MS } from '../../../patterns/standstills.js';
@@ -36,7 +37,7 @@ function mayHangChats(view: RunView, claim: Claim): boolean {
 }
 
 function withUnsentTests(view: RunView, claim: Claim, tests: readonly JudgedCase[]): Claim {
-  const explains = unique([...claim.explains, ...tests.map(({ id }) => id)]);
+  const explains = uniq([...claim.explains, ...tests.map(({ id }) => id)]);
   // `restsOn` (the evidence of the cause) defaults to `explains`. It is set here so that the unsent tests, mere effects, stay out of it.
   const extended = { ...claim, explains, restsOn: evidenceIdsOf(claim) };
   return withFacts(extended, `chats hang, so ${plural(tests.length, 'test')} could not be sent`, ...redisHint(view, claim));

@@ -1,5 +1,5 @@
-import { intersection } from 'es-toolkit';
-import { failedWith, probedNodesOf, providersOf, unique } from '../../../judge/result-queries.js';
+import { intersection, uniq } from 'es-toolkit';
+import { failedWith, probedNodesOf, providersOf } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut } from '../../facts/node-states.js';
@@ -33,7 +33,7 @@ function requireComparisonOfNodes(view: RunView, claims: readonly Claim[], nodeC
 
   const nodes = joinAllNames(suspectsOf(nodeClaim, 'node'));
   const fact = `nodes could not be compared: requests to ${nodes} timed out, and no identical request passed on another node`;
-  const calledProviders = unique(timeouts.flatMap(providersOf));
+  const calledProviders = uniq(timeouts.flatMap(providersOf));
   const blamesCalledProvider = (claim: Claim): boolean => intersection(suspectsOf(claim, 'provider'), calledProviders).length > 0;
   const otherClaims = claims.filter((claim) => claim !== nodeClaim);
   const cause = findStalledStoreClaim(view, otherClaims) ?? otherClaims.find(blamesCalledProvider);

@@ -1,3 +1,5 @@
+import { STARVED_LOOP_DELAY_MS } from '../../../model/observer-health.js';
+
 /** A short period of the run, with what slowed this process down during it. */
 export interface Slice {
   readonly fromMs: number;
@@ -8,8 +10,6 @@ export interface Slice {
   readonly cpuWaitMs: number | undefined;
 }
 
-/** An event loop delay of this length makes a prompt response look late, and an open connection look lost. */
-const STARVED_LOOP_DELAY_MS = 500;
 /** A process that waits for a CPU this share of its time runs 5 times slower. Smaller shares are normal load and cost milliseconds. */
 export const STARVED_WAITING_SHARE = 0.8;
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { checkServerIdentity, connect, type TLSSocket } from 'node:tls';
 import type { Cluster, ProxyServer } from '../../../cluster-file/cluster.js';
-import { isError } from '../../../model/is-error.js';
+import { isError, messageOf } from '../../../model/is-error.js';
 import type { Outcome, TlsResponse } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TlsRequest } from '../../../model/probe-request.js';
@@ -88,7 +88,7 @@ function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
     protocol: socket.getProtocol() ?? 'unknown',
     serverName,
     chain: certificatesOf(certificate),
-    ...(socket.authorized ? {} : { untrusted: isError(untrusted) ? untrusted.message : String(untrusted) }),
+    ...(socket.authorized ? {} : { untrusted: messageOf(untrusted) }),
     ...(wrongName === undefined ? {} : { wrongName: wrongName.message }),
     // A server sends its signature algorithms only when it asks for a client certificate.
     ...(socket.getSharedSigalgs().length > 0 ? { asksForCertificate: true } : {}),
