@@ -46,7 +46,7 @@ async function load(options: CliOptions, plugins = plugin(), projects?: (root: s
 
 test('a filtered run sends only the selected specs, and reports their finding and their lines', async () => {
   const { vitest, read, node, printed } = await load({
-    testNamePattern: '^(good.*|bad) on n1',
+    testNamePattern: '^(good.*|bad) > on n1',
     tagsFilter: ['smoke'],
     includeTaskLocation: true,
     reporters: ['junit'],

@@ -98,7 +98,7 @@ test('vitest list sends nothing, and filters send only what the selected tests n
   expect((await project.vitest('list')).stdout).toContain('specs/colours.yaml > the colours are listed > on n2');
   expect(nodes.flatMap(({ requests }) => requests)).toEqual([]);
 
-  expect((await project.vitest('run', 'specs/sizes.yaml:1', '-t', 'listed on n1')).exitCode).toBe(0);
+  expect((await project.vitest('run', 'specs/sizes.yaml:1', '-t', 'listed > on n1')).exitCode).toBe(0);
   expect(countRequests(nodes, 'GET /sizes')).toEqual([1, 0]);
   expect([...countRequests(nodes, 'GET /colours'), ...countRequests(nodes, 'GET /b')]).toEqual([0, 0, 0, 0]);
 

@@ -4,7 +4,7 @@ import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
 // The terms come from the design of experiments. A factor is something that varies between test cases, such as the node. A level is one
-// of its values, such as `aisbf-3`. `testCase.cell` holds the fields that identify a test case.
+// of its values, such as `aisbf-3`. `testCase.test` holds the fields that identify a test case.
 
 /**
  * The factors whose failure rates are compared. This order breaks ties between suspects.

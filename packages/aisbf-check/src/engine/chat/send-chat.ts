@@ -4,7 +4,7 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
-import { attempt, end, type Judging, observe, together } from '../judging.js';
+import { attempt, end, endWithoutResponse, type Judging, observe, together } from '../judging.js';
 import { identityOf, probedNodes } from '../nodes.js';
 import { chatRequest, declaredRouteOf, providerRoutingKind } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
@@ -88,7 +88,7 @@ function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProv
 /** Returns the providers that a chat may reach, or undefined if they are unknown. Ends the test case if the destination does not respond. */
 function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judging<readonly string[] | undefined> {
   const listing = yield* attempt(fetchRouteProviders(ctx, to, chat.model, chat.identity));
-  if (listing.kind === 'ended' && listing.verdict.code === 'no-answer') end(listing.verdict);
+  endWithoutResponse(listing);
   const providers = listing.kind === 'value' ? yield* sendControls(ctx, { to, chat }, listing.value) : undefined;
   // A caller that the node rejects reaches no provider, whatever the listings say.
   if (yield* isIdentityRejected(ctx, to, chat.identity)) return [];

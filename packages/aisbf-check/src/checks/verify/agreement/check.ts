@@ -69,7 +69,10 @@ export function agreementCheck({ id, title, items, noItemsReason, namesReader = 
     if (agreementItem === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { item } = agreementItem;
     const read = yield* attempt(readValue(ctx, { node, agreementItem }));
-    if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
+    if (read.kind === 'ended') {
+      const { verdict: unread } = read;
+      return { ...unread, data: { ...unread.data, item: item.id } };
+    }
     const { value, evidence } = read.value;
     const nodeValue: NodeItemValue = { item: item.id, node, value, evidence };
     if (nodeValue.value === null && item.expect !== 'equal')

@@ -72,8 +72,10 @@ export function* judgeSettings(ctx: CheckContext, node: string): Judging<TestRes
   const { readOf, comparison } = yield* compareSettings(ctx, undefined);
   const read = readOf.get(node);
   if (read === undefined) return notCompared(`${node} is not probed`, []);
-  if (read.kind === 'ended')
-    return read.verdict.status === 'not-evaluated' ? read.verdict : notCompared(read.verdict.reason, read.verdict.evidence);
+  if (read.kind === 'ended') {
+    const { verdict: unread } = read;
+    return unread.status === 'not-evaluated' ? unread : notCompared(unread.reason, unread.evidence);
+  }
   const own = { item: SETTINGS, node, ...read.value };
   const result = judgeAgainstMajority(own, comparison);
   if (result.status === 'unknown' && result.data.because !== 'one-process') return notCompared(result.reason, result.evidence);
