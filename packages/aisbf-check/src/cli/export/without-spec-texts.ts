@@ -97,7 +97,7 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], alias: Aliases):
     started: { ...started, cluster, ...(selection && { selection }) },
     ...(planned && { planned: anonymousPlan(planned, alias) }),
     observations,
-    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cases: event.cells.filter(keepsId) })) }),
+    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter(keepsId) })) }),
     judged,
     ...(ended && { ended: anonymousEnd(ended, replaceNames, renameIds) }),
   };
