@@ -1,7 +1,7 @@
 import { takeRightWhile } from 'es-toolkit';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import type { EndedRequest, Ledgers } from '../targets/ledger.js';
+import { type EndedRequest, type Ledgers, providersOf } from '../targets/ledger.js';
 
 // Keeps the chats of this run from queueing behind each other at a model, which all nodes share. A local model often serves one at a time.
 
@@ -15,7 +15,7 @@ export const chatKindOf = ({ chat, factors }: HttpRequest): string =>
   `${chat?.kind} ${chat?.stream} ${chat?.providers ?? chat?.sentinel} ${factors.provider}`;
 
 export const mayShareProvider = (first: HttpRequest, second: HttpRequest): boolean =>
-  first.chat?.providers?.some((provider) => second.chat?.providers?.includes(provider)) === true;
+  providersOf(first).some((provider) => providersOf(second).includes(provider));
 
 /** The first call of a route with a latency limit has its models to itself, because they may serve one call at a time. */
 const isFirstTimedCall = ({ endedChatKinds }: Ledgers, request: HttpRequest): boolean =>
@@ -32,8 +32,8 @@ function stepKeyOf(request: HttpRequest): string {
 }
 
 /** True unless the last equal chats that overlapped at each of its providers were served side by side. */
-export const mayQueue = ({ providersWithoutQueue }: Ledgers, { chat }: HttpRequest): boolean =>
-  chat?.providers?.some((provider) => !providersWithoutQueue.has(provider)) === true;
+export const mayQueue = ({ providersWithoutQueue }: Ledgers, request: HttpRequest): boolean =>
+  providersOf(request).some((provider) => !providersWithoutQueue.has(provider));
 
 /**
  * The first timed chat of a kind shows how long its model takes alone. Replies differ in length, so where chats may queue, that holds for
@@ -66,7 +66,7 @@ function noteQueue(ledgers: Ledgers, request: HttpRequest, sentMs: number, tookM
   const equalChats = completedBeside(ledgers, request, sentMs).filter((other) => isEqualChat(other.request));
   if (equalChats.length === 0) return;
   const hasQueued = equalChats.some((other) => tookMs > MIN_RATIO_IN_QUEUE * (other.endMs - other.sentMs));
-  for (const provider of request.chat?.providers ?? []) {
+  for (const provider of providersOf(request)) {
     if (hasQueued) ledgers.providersWithoutQueue.delete(provider);
     // The direct chats of several specs overlap, so two of them may have waited equally long in a queue.
     else if (request.chat?.controlModel === undefined) ledgers.providersWithoutQueue.add(provider);

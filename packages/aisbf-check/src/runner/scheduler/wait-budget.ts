@@ -4,7 +4,17 @@ import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../patterns/slowness.js';
 import { isExpensive } from '../../patterns/standstills.js';
 import { longestQueueMs } from '../targets/extended-timeouts.js';
-import { BALANCER, chatOf, type EndedRequest, hasTimedOut, isChat, isTimedOut, type Ledger, type Ledgers } from '../targets/ledger.js';
+import {
+  BALANCER,
+  chatOf,
+  type EndedRequest,
+  hasTimedOut,
+  isChat,
+  isTimedOut,
+  type Ledger,
+  type Ledgers,
+  providersOf,
+} from '../targets/ledger.js';
 import { hasOnlySlowResponses } from '../targets/slow-targets.js';
 import { withheldOutcome } from './permissions.js';
 
@@ -72,12 +82,6 @@ function lostMsTo(stalls: readonly Stall[]): number {
 }
 
 const isNoChat = (ended: EndedRequest): boolean => !isChat(ended);
-
-/** If the providers behind a route are unknown, the route itself stands for them. */
-function providersOf(request: ProbeRequest): readonly string[] {
-  const { sentinel, providers = [] } = chatOf(request) ?? {};
-  return sentinel === undefined ? providers : [sentinel];
-}
 
 const chatsOver = ({ ended }: Ledger, provider: string): readonly EndedRequest[] =>
   ended.filter(({ request }) => providersOf(request).includes(provider));

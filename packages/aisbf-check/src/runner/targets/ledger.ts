@@ -218,3 +218,9 @@ export class Ledgers {
     if (request.kind === 'http' && isTypical) this.responseTimes.record(request, waitedMs);
   }
 }
+
+/** If the providers behind a route are unknown, the route itself stands for them. */
+export function providersOf(request: ProbeRequest): readonly string[] {
+  const { sentinel, providers = [] } = chatOf(request) ?? {};
+  return sentinel === undefined ? providers : [sentinel];
+}
