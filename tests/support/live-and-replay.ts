@@ -16,7 +16,7 @@ export async function runAndReplay(options: RunChecksOptions): Promise<RunChecks
   const { observer: _, ...ended } = result.view.record.ended ?? {};
   // The observations of this machine and the repeats are omitted, because the diagnosis revises results with them.
   const { repeated: __, ...once } = result.view.record;
-  const replayed = judgeRecord({ ...once, ...('type' in ended ? { ended } : {}) }, allChecks, contractOf);
+  const replayed = judgeRecord({ ...once, ...('type' in ended ? { ended } : {}) }, result.view.checks ?? allChecks, contractOf);
   expect(Object.fromEntries(replayed.cases.map(({ id, result }) => [id, textOf(result)]))).toEqual(Object.fromEntries(live));
   return result;
 }

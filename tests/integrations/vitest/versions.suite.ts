@@ -24,12 +24,10 @@ export function testPluginIn(version: VitestVersion): void {
     await using good = await startTinyNode(PAGES);
     await using bad = await startTinyNode();
     const project = await projectWith([good, bad], { 'specs/a.yaml': '- { name: a, request: GET /a }\n- { name: b, request: GET /b }' });
-    // Earlier versions wrote a name without the `>`.
-    const pattern = version.major >= 5 ? '^a > on n' : '^a on n';
     const { stdout, exitCode } = await project.vitest(
       'run',
       '-t',
-      pattern,
+      '^a > on n',
       '--reporter=verbose',
       '--reporter=junit',
       '--outputFile.junit=junit.xml',

@@ -24,7 +24,8 @@ export class Providers {
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
     const { afterCalls = 0, times = Number.POSITIVE_INFINITY, gives, takesMs } = behaviour;
-    return { member, gave: earlierCalls < afterCalls || earlierCalls >= afterCalls + times ? 'right' : gives, takesMs };
+    if (earlierCalls >= afterCalls + times) return { member, gave: 'right' };
+    return { member, gave: earlierCalls < afterCalls ? 'right' : gives, takesMs };
   }
 
   replyTo({ member, gave }: ProviderCall, request: Completion): ProviderReply {

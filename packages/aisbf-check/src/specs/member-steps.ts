@@ -1,4 +1,6 @@
 import { omit, partition } from 'es-toolkit';
+import type { Cluster } from '../cluster-file/cluster.js';
+import { chatTimeouts } from '../cluster-file/timeouts.js';
 import type { TurnTaker } from '../engine/chat/turns.js';
 import type { CheckContext } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
@@ -13,6 +15,7 @@ import { predatesRevision } from '../record/probe-revision.js';
 import type { SpecResult } from './call-result.js';
 import { runAttempt } from './run-test.js';
 import type { SpecTest } from './step-call.js';
+import { timeoutOf } from './step-timeout.js';
 
 // Turns the chats of a spec into direct chats with one member of their route.
 
@@ -31,6 +34,12 @@ function chatOf({ action }: SpecStep): Omit<ChatAction, 'model'> {
   return { kind: 'chat', fields, ...omitUndefined({ headers: action.headers }) };
 }
 
+/** Without streaming, the headers arrive only with the whole reply. So they get the time that the whole stream has. */
+function timeoutInPlaceOfStream({ limits }: Cluster, step: SpecStep): number | undefined {
+  const { headersTimeoutMs, requestTimeoutMs } = chatTimeouts(limits, []);
+  return timeoutOf(limits, step) ?? (requestTimeoutMs.ms > headersTimeoutMs.ms ? requestTimeoutMs.ms : undefined);
+}
+
 /** One failed stream starts a cooldown, so a member gets none. */
 function stepForMember(ctx: CheckContext, { step, isStream }: SpecCall, member: TurnTaker): SpecStep {
   const chat = chatOf(step);
@@ -42,6 +51,7 @@ function stepForMember(ctx: CheckContext, { step, isStream }: SpecCall, member: 
   return {
     ...omit(step, ['withinMs']),
     ...(!predatesRevision(ctx, 12) && { on: 'same' }),
+    ...(isStream && omitUndefined({ timeoutMs: timeoutInPlaceOfStream(ctx.cluster, step) })),
     action: { ...chat, model: memberName(member), fields: { ...omit(chat.fields, ['model', 'stream', 'stream_options']), ...limit } },
     expect: [...others, ...tokenLimits],
   };

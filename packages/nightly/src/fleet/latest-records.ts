@@ -17,7 +17,7 @@ export interface StoredRun {
   readonly isOfLab: boolean;
 }
 
-/** It reads only the first line, because a folder may hold a year of runs. Returns undefined if the file is not a run record. */
+/** Reads only the first line of a record, because a folder may hold a year of runs. Returns undefined if the file is not a run record. */
 export async function storedRunAt(path: string): Promise<StoredRun | undefined> {
   const start = await readStart(path);
   if (start === undefined) return undefined;

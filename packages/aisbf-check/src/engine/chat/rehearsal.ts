@@ -41,7 +41,9 @@ const mayCallMembers = sharedAcrossCases(
       const called = control
         ? { model: { kind: 'provider', id: control.provider, model: control.model } as const, providers: [control.provider] }
         : { model, providers: yield* reachableProviders(ctx, toNode(node), route.value) };
-      const request = chatRequest(ctx, { to: toNode(node), identity: { ...identity, role: 'admin' }, ...called });
+      const built = chatRequest(ctx, { to: toNode(node), identity: { ...identity, role: 'admin' }, ...called });
+      // With `controlModel`, a stray error is followed by a reset.
+      const request = built?.chat && control ? { ...built, chat: { ...built.chat, controlModel: control.model } } : built;
       // A broken node may reject the user, so the next one is asked too.
       if (request !== undefined && (yield* sendAndClassifyChat(request))?.code === 'completed') return true;
     }

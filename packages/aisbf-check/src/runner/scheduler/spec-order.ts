@@ -1,5 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { httpResponseOf } from '../../contracts/http-response.js';
 import type { Judging } from '../../engine/judging.js';
+import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Spec } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -15,6 +17,9 @@ const SPECS_PER_NODE = 2;
 
 const isToMember = (probe: ProbeRequest): boolean => probe.kind === 'http' && probe.chat?.controlModel !== undefined;
 
+const hasFailed = (observation: Observation | undefined): boolean =>
+  observation !== undefined && observation.outcome.kind !== 'withheld' && httpResponseOf(observation)?.status !== 200;
+
 /** The direct chat to a member is followed by a chat that may reach the other members. */
 const providersOf = (probe: ProbeRequest): readonly string[] =>
   (probe.kind === 'http' && !isToMember(probe) ? probe.chat?.providers : undefined) ?? [ANY_PROVIDER];
@@ -27,6 +32,8 @@ export class SpecOrder {
   readonly #positions: ReadonlyMap<Spec, number>;
   /** The position of the earliest spec that needs each probe. */
   readonly #probePositions = new Map<string, number>();
+  /** The positions of the specs whose direct chat has failed. Their further ones could close every link to the earlier specs, so they wait. */
+  readonly #failing = new Set<number>();
 
   constructor(readonly cluster: Cluster) {
     // A drill deals with cooldowns itself, and would send hundreds of specs one by one.
@@ -52,14 +59,15 @@ export class SpecOrder {
       if (position === undefined) return;
       for (const provider of providersOf(probe)) if (position < earliestFor(provider)) earliest.set(provider, position);
     });
+    const first = Math.min(...earliest.values());
     const groupSize = SPECS_PER_NODE * this.cluster.nodes.length;
-    const endOfGroup = (Math.floor(Math.min(...earliest.values()) / groupSize) + 1) * groupSize;
+    const endOfGroup = (Math.floor(first / groupSize) + 1) * groupSize;
     return wanted.filter((probe, index) => {
       const position = positions[index];
       // The later steps of a test bypass the queue, so its first step waits in their place.
       const isFirstStep = probe.step !== undefined && probe.step.isFollowUp !== true;
       if (position === undefined || !isFirstStep) return true;
-      if (isToMember(probe)) return position < endOfGroup;
+      if (isToMember(probe)) return this.#failing.has(position) ? position <= first : position < endOfGroup;
       const providers = providersOf(probe).includes(ANY_PROVIDER) ? [...earliest.keys()] : providersOf(probe);
       return providers.every((provider) => position <= earliestFor(provider) && position <= earliestFor(ANY_PROVIDER));
     });
@@ -69,7 +77,9 @@ export class SpecOrder {
     let step = generator.next();
     while (step.done !== true) {
       for (const { key } of step.value) this.#probePositions.set(key, Math.min(position, this.#probePositions.get(key) ?? position));
-      step = generator.next(yield step.value);
+      const responses = yield step.value;
+      if (step.value.some((probe) => isToMember(probe) && hasFailed(responses.get(probe.key)))) this.#failing.add(position);
+      step = generator.next(responses);
     }
     return step.value;
   }

@@ -196,10 +196,6 @@ const balancer: readonly Scenario[] = [
   edited('only the balancer responds', 'nothing-responds: everything *', {
     checks: BALANCER,
     edits: [instead(both(sentTo('nodes'), http()), lost('connect-timeout'))],
-    // These pass through the balancer, but only a node could give their chats to each member.
-    unexplained: ['chat-default', 'support-private', 'coding-default'].flatMap((route) =>
-      ['ops', 'admin'].map((identity) => `route-matrix/-/${identity}/${route}/balancer/-`),
-    ),
   }),
   edited('streams of a provider are corrupted', 'provider-malformed-responses: provider beta', {
     checks: BALANCER,

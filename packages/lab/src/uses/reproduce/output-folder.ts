@@ -37,5 +37,5 @@ export function outputFolder(recordPath: string, { cwd, out, config }: FolderOpt
   return `${usual}-${number}`;
 }
 
-/** It fails if the file has appeared during the search. */
+/** Fails instead of replacing a file that has appeared during the search. */
 export const writeNewFile = (path: string, text: string): Promise<void> => writeFile(path, text, { flag: 'wx' });

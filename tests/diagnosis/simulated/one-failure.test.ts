@@ -1,0 +1,91 @@
+import { range, uniq } from 'es-toolkit';
+import { afterAll, describe, expect, test } from 'vitest';
+import { ONLY_USER } from '../../../tools/sim/harm/files.js';
+import type { Outcome } from '../../../tools/sim/harm/outcome.js';
+import { type Behaviour, QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { startSimulator } from '../../../tools/sim/harm/simulator.js';
+
+const simulator = await startSimulator();
+afterAll(simulator.stop);
+
+const spec = (nth: number, route: string, chat: object = {}) => ({
+  name: `q${nth}`,
+  as: 'admin',
+  chat: { model: `rotation/${route}`, prompt: `${QUESTION} Case ${nth}.`, ...chat },
+  expect: { content: { contains: 'at seven' } },
+});
+const SPECS = [...range(1, 5).map((nth) => spec(nth, 'support')), spec(5, 'smalltalk', { stream: true }), spec(6, 'smalltalk')];
+
+/** Each provider has a big and a small model, in different routes. */
+const gate = (behaviours: readonly Behaviour[], more: Partial<Scenario> = {}) =>
+  simulator.run({
+    rotations: { support: { 'oak/big': 10, 'elm/big': 5 }, smalltalk: { 'oak/small': 10, 'elm/small': 10 } },
+    balancer: 'plain',
+    specs: SPECS,
+    behaviours,
+    ...more,
+  });
+
+const withoutPass = ({ results }: Outcome) =>
+  uniq(results.flatMap(({ test, result }) => (test.check === 'specs' && result.status !== 'pass' ? `${test.part} ${result.status}` : [])));
+
+describe('the direct chat of one spec takes no result from the others', () => {
+  const ofFourth = { member: 'oak/big', ifPromptHas: 'Case 4.' };
+  const slow = { ...ofFourth, gives: 'right', takesMs: 90_000 } as const;
+
+  test.each<[string, Behaviour, string, string]>([
+    ['times out', slow, 'fail', 'spec-fails'],
+    ['gets 500', { ...ofFourth, gives: 500 }, 'fail', 'spec-fails-on-component'],
+    ['gets 429', { ...ofFourth, gives: 429 }, 'not-evaluated', 'provider-probe-fails'],
+  ])('if it %s', async (_, behaviour, status, id) => {
+    const outcome = await gate([behaviour]);
+    expect(withoutPass(outcome)).toEqual([`q4 ${status}`]);
+    expect(outcome).toMatchObject({ exitCode: 1, findings: [{ id }], cooldowns: [] });
+  });
+
+  test('if it is only a warning', async () => {
+    const specs = SPECS.map((one) => (one.name === 'q4' ? { ...one, severity: 'warning' } : one));
+    expect((await gate([slow], { specs })).exitCode).toBe(0);
+  });
+
+  test('and one time-out alone fails no spec, because a model may have been asleep', async () => {
+    expect(withoutPass(await gate([{ ...slow, times: 1 }]))).toEqual([]);
+  });
+});
+
+describe("the failed control chat of one model takes no result from the provider's other model", () => {
+  test.each([404, 500])('if a spare lastingly returns %i', async (gives) => {
+    const outcome = await gate([{ member: 'elm/big', gives }]);
+    expect([outcome.exitCode, withoutPass(outcome), outcome.cooldowns]).toEqual([0, [], []]);
+  });
+
+  test('and that model is still held to the specs', async () => {
+    const behaviours = [
+      { member: 'elm/big', gives: 404 },
+      { member: 'elm/small', gives: 'wrong', ifPromptHas: 'Case 6.' },
+    ] as const;
+    expect(withoutPass(await gate(behaviours))).toEqual(['q6 fail']);
+  });
+
+  test.each([429, 500].flatMap((gives) => range(4).map((afterCalls) => [gives, afterCalls])))(
+    'if a stray %i follows %i calls through one node',
+    async (gives, afterCalls) => {
+      const outcome = await gate([{ member: 'oak', gives, nodes: ['n1'], afterCalls, times: 3 }]);
+      expect([outcome.exitCode, withoutPass(outcome), outcome.cooldowns]).toEqual([0, [], []]);
+    },
+  );
+});
+
+test.each([
+  ['with a latency limit', 1000, { expect: { maxLatencyMs: 1800 } }],
+  ['that is slow', 25_000, {}],
+])('without a global token, the nodes take turns at a model %s', async (_, chatMs, keys) => {
+  const specs = specsOn('rotation/support', 3, { as: 'admin', ...keys });
+  expect(await gate([], { file: ONLY_USER, slots: { oak: 1 }, chatMs, specs })).toMatchObject({ exitCode: 0, findings: [] });
+});
+
+test('a stream that outlasts limits.headersTimeoutMs passes, although its direct chat is not streamed', async () => {
+  const long = { member: 'oak/big', gives: 'right', takesMs: 15_000, ifPromptHas: QUESTION } as const;
+  const more = { specs: [spec(1, 'support', { stream: true })], firstTokenShare: 0.05, file: { limits: { headersTimeoutMs: 10_000 } } };
+  expect(await gate([long], more)).toMatchObject({ exitCode: 0, findings: [] });
+});
