@@ -68,7 +68,7 @@ test('a check that fails to list its test cases keeps one, so that it is reporte
     },
   };
   const events = await eventsOf(clusterOf([]), [broken]);
-  expect(events.find((event) => event.type === 'planned')).toMatchObject({ cases: [{ check: 'broken' }] });
+  expect(events.find((event) => event.type === 'planned')).toMatchObject({ cells: [{ check: 'broken' }] });
 });
 
 test('a check that never stops probing is stopped', async () => {
@@ -187,7 +187,7 @@ test('a selection narrows the test cases', async () => {
     ],
   };
   const events = await eventsOf(clusterOf([]), [two], { selection: { node: ['n2'] } });
-  expect(events.find((event) => event.type === 'planned')).toMatchObject({ cases: [{ node: 'n2' }] });
+  expect(events.find((event) => event.type === 'planned')).toMatchObject({ cells: [{ node: 'n2' }] });
 });
 
 test('contract auto is detected from the nodes, ignoring drained and dead ones', async () => {

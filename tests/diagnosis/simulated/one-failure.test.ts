@@ -43,6 +43,19 @@ describe('the direct chat of one spec takes no result from the others', () => {
     expect(outcome).toMatchObject({ exitCode: 1, findings: [{ id }], cooldowns: [] });
   });
 
+  test('if it times out on the only node', async () => {
+    const outcome = await gate([slow], { nodes: 1, balancer: 'none', specs: SPECS.slice(0, 4) });
+    expect(withoutPass(outcome)).toEqual(['q4 fail']);
+  });
+
+  test('if it gets 429 through one node, while the others show a wrong reply', async () => {
+    const behaviours = [
+      { member: 'oak/big', ifPromptHas: 'Case 1.', gives: 429, nodes: ['n1'] },
+      { member: 'oak/big', ifPromptHas: 'Case 1.', gives: 'wrong' },
+    ] as const;
+    expect(withoutPass(await gate(behaviours)).toSorted()).toEqual(['q1 fail', 'q1 not-evaluated']);
+  });
+
   test('if it is only a warning', async () => {
     const specs = SPECS.map((one) => (one.name === 'q4' ? { ...one, severity: 'warning' } : one));
     expect((await gate([slow], { specs })).exitCode).toBe(0);
@@ -74,6 +87,17 @@ describe("the failed control chat of one model takes no result from the provider
       expect([outcome.exitCode, withoutPass(outcome), outcome.cooldowns]).toEqual([0, [], []]);
     },
   );
+});
+
+test('a provider that begins to hang on all nodes gets no reset, which would start its cooldown', async () => {
+  const hangs = { member: 'oak', gives: 504, takesMs: 20_000, ifPromptHas: QUESTION } as const;
+  const outcome = await gate([hangs], { specs: specsOn('rotation/support', 3, { timeoutMs: 5000 }) });
+  expect(outcome).toMatchObject({ exitCode: 1, cooldowns: [] });
+});
+
+test('without a global token, the default time-out lets six nodes take turns at a slow model', async () => {
+  const specs = specsOn('rotation/support', 3, { as: 'admin' });
+  expect((await gate([], { file: ONLY_USER, nodes: 6, chatMs: 30_000, specs })).exitCode).toBe(0);
 });
 
 test.each([

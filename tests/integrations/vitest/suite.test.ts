@@ -171,8 +171,8 @@ test('a check that is passed as an object replaces the known one, and is alone i
       ({ title }) => title,
     );
   expect(await titlesWith({ run: 'shared' })).toEqual(allChecks.map(({ id, title }) => (id === check.id ? 'mine' : title)));
-  expect(await titlesWith({ nodes: ['n9'] })).toEqual(['mine']);
-  await expect(titlesWith({ nodes: ['n9'], run: 'own' })).rejects.toThrow('there is no such node');
+  expect(await titlesWith({ nodes: ['n1'] })).toEqual(['mine']);
+  await expect(titlesWith({ nodes: ['n9'] })).rejects.toThrow('there is no such node');
 });
 
 test('a request of a test is recorded after the run, and its options are checked', async () => {

@@ -1,5 +1,5 @@
 import { uniq } from 'es-toolkit';
-import { type DataField } from '../../judge/result-queries.js';
+import type { DataField } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import { plural } from '../../model/plural.js';

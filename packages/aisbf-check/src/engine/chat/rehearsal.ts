@@ -42,8 +42,7 @@ const mayCallMembers = sharedAcrossCases(
         ? { model: { kind: 'provider', id: control.provider, model: control.model } as const, providers: [control.provider] }
         : { model, providers: yield* reachableProviders(ctx, toNode(node), route.value) };
       const built = chatRequest(ctx, { to: toNode(node), identity: { ...identity, role: 'admin' }, ...called });
-      // With `controlModel`, a stray error is followed by a reset.
-      const request = built?.chat && control ? { ...built, chat: { ...built.chat, controlModel: control.model } } : built;
+      const request = built?.chat && control ? { ...built, chat: { ...built.chat, admitsUser: true as const } } : built;
       // A broken node may reject the user, so the next one is asked too.
       if (request !== undefined && (yield* sendAndClassifyChat(request))?.code === 'completed') return true;
     }

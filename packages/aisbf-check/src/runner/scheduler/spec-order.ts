@@ -12,7 +12,7 @@ type Probes = readonly ProbeRequest[];
 /** Stands for the providers of a probe that is no chat, or whose providers are unknown. The chat that follows it may reach any. */
 const ANY_PROVIDER = '';
 
-/** A small group keeps all nodes busy, and still gives the first results early. */
+/** A small group keeps all nodes busy, and still gives the first results early. A single node is busy without one. */
 const SPECS_PER_NODE = 2;
 
 const isToMember = (probe: ProbeRequest): boolean => probe.kind === 'http' && probe.chat?.controlModel !== undefined;
@@ -60,7 +60,8 @@ export class SpecOrder {
       for (const provider of providersOf(probe)) if (position < earliestFor(provider)) earliest.set(provider, position);
     });
     const first = Math.min(...earliest.values());
-    const groupSize = SPECS_PER_NODE * this.cluster.nodes.length;
+    const { length: nodeCount } = this.cluster.nodes;
+    const groupSize = nodeCount === 1 ? 1 : SPECS_PER_NODE * nodeCount;
     const endOfGroup = (Math.floor(first / groupSize) + 1) * groupSize;
     return wanted.filter((probe, index) => {
       const position = positions[index];

@@ -133,10 +133,15 @@ async function worksElsewhere(
 async function resetAfterError(session: Session, request: HttpRequest, isReset = false): Promise<void> {
   const { context, providerGuard, cluster, responses } = session;
   if (context === undefined || request.chat === undefined) return;
-  for (const { reset, member, needsWitness, isServerError } of valueFrom(resetsAfter(context, request, isReset), responses) ?? []) {
+  for (const { reset, member, needsWitness, isServerError, slowMember } of valueFrom(resetsAfter(context, request, isReset), responses) ??
+    []) {
+    // The link itself is slow if another node has completed that chat, and each further test would cost two time-outs.
+    if (slowMember !== undefined && providerGuard.accepted.hasAccepted(slowMember, request)) continue;
     const isUp = needsWitness ? await worksElsewhere(session, context, request, member) : true;
     // There is no witness on a single node, or while the direct chats of tests fail on all nodes at once.
-    if (!(isUp ?? (isServerError && providerGuard.hasFailedOnlyTests(member.provider)))) continue;
+    const isOwnFailure = slowMember === undefined ? isServerError : providerGuard.accepted.isOnlySlow(slowMember, request);
+    if (!(isUp ?? (isOwnFailure && providerGuard.hasFailedOnlyTests(member.provider)))) continue;
+    if (slowMember !== undefined) providerGuard.accepted.recordOnlySlow(slowMember, request);
     providerGuard.allowReset(reset, possibleTargetsOf(reset, cluster));
     await sendReset(session, reset);
   }
