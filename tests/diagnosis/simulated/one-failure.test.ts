@@ -64,6 +64,24 @@ describe('the direct chat of one spec takes no result from the others', () => {
   test('and one time-out alone fails no spec, because a model may have been asleep', async () => {
     expect(withoutPass(await gate([{ ...slow, times: 1 }]))).toEqual([]);
   });
+
+  const rotations = { support: { 'oak/big': 10, 'elm/big': 10 } };
+  test.each([
+    ['another node has completed that chat', 'Case 1.', 'n2', {}],
+    ['the spec runs on one node of several', 'Case 2.', 'n1', { on: 'n1' }],
+  ])('nor does one time-out if %s', async (_, ifPromptHas, node, keys) => {
+    const more = { nodes: 2, balancer: 'none', rotations, specs: specsOn('rotation/support', 3, keys) } as const;
+    const outcome = await gate([{ ...slow, ifPromptHas, nodes: [node], times: 1 }], more);
+    expect(outcome).toMatchObject({ exitCode: 0, findings: [], cooldowns: [] });
+    expect(outcome.seconds).toBeGreaterThan(60);
+  });
+
+  test('and a slow link costs a few time-outs, not two for each spec', async () => {
+    const slowLink = { ...slow, ifPromptHas: QUESTION, nodes: ['n1'] };
+    const outcome = await gate([slowLink], { rotations, balancer: 'none', specs: specsOn('rotation/support', 12) });
+    expect(outcome.exitCode).toBe(1);
+    expect(outcome.chats.filter(({ sentMs, endMs }) => endMs - sentMs >= slow.takesMs).length).toBeLessThanOrEqual(4);
+  });
 });
 
 describe("the failed control chat of one model takes no result from the provider's other model", () => {

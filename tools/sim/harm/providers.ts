@@ -24,8 +24,8 @@ export class Providers {
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
     const { afterCalls = 0, times = Number.POSITIVE_INFINITY, gives, takesMs } = behaviour;
-    if (earlierCalls >= afterCalls + times) return { member, gave: 'right' };
-    return { member, gave: earlierCalls < afterCalls ? 'right' : gives, takesMs };
+    if (earlierCalls < afterCalls || earlierCalls >= afterCalls + times) return { member, gave: 'right' };
+    return { member, gave: gives, takesMs };
   }
 
   replyTo({ member, gave }: ProviderCall, request: Completion): ProviderReply {

@@ -43,10 +43,7 @@ it.each<[replies: string, outcome: string, passes?: MemberChat<TestResult>['pass
     return RESULTS[left.shift() ?? ''] ?? expect.unreachable('one attempt too many');
   };
   const [identity = expect.unreachable()] = context().cluster.identities;
-  const { kind } = valueWith(
-    testMember(context(), { nodes: ['n1', 'n2'], call: 'spec', identity, passes, send }, 'n1', MEMBER),
-    answered(200, completion),
-  );
+  const { kind } = valueWith(testMember(context(), { call: 'spec', identity, passes, send }, 'n1', MEMBER), answered(200, completion));
   expect({ kind, left }).toEqual({ kind: outcome, left: [] });
 });
 

@@ -135,8 +135,8 @@ async function resetAfterError(session: Session, request: HttpRequest, isReset =
   if (context === undefined || request.chat === undefined) return;
   for (const { reset, member, needsWitness, isServerError, slowMember } of valueFrom(resetsAfter(context, request, isReset), responses) ??
     []) {
-    // The link itself is slow if another node has completed that chat, and each further test would cost two time-outs.
-    if (slowMember !== undefined && providerGuard.accepted.hasAccepted(slowMember, request)) continue;
+    // On a slow link, each further test would cost two time-outs.
+    if (slowMember !== undefined && providerGuard.accepted.recordTimeout(slowMember, request) === 'slow-link') continue;
     const isUp = needsWitness ? await worksElsewhere(session, context, request, member) : true;
     // There is no witness on a single node, or while the direct chats of tests fail on all nodes at once.
     const isOwnFailure = slowMember === undefined ? isServerError : providerGuard.accepted.isOnlySlow(slowMember, request);
