@@ -29,11 +29,11 @@ async function quickGate(lab: Pick<Lab, 'clusterFile' | 'env'>, settings: object
 
 const LEFT_OUT = /security and intermittent failures \(--quick skipped \d+ tests\)/;
 
-test('a healthy lab passes with at most 150 requests, and the report says what was skipped', async ({ lab }) => {
+test('a healthy lab passes with at most 170 requests, and the report says what was skipped', async ({ lab }) => {
   const { exitCode, findings, spent, requests, stderr, text } = await quickGate(lab);
   expect({ exitCode, findings }).toEqual({ exitCode: 0, findings: [] });
   expect(spent.completions).toBeGreaterThan(0);
-  expect(requests).toBeLessThanOrEqual(150);
+  expect(requests).toBeLessThanOrEqual(170);
   expect(text).toMatch(LEFT_OUT);
   expect(stderr).not.toMatch(/^route /m);
 });

@@ -58,6 +58,9 @@ await lab.upstreams.script([{ when: { contains: 'order 4711' }, toolCall: { name
 const NO_PREVENTION = 'cannot prevent a cooldown of the providers behind autoselect/coding-default: add a global token';
 const UNKNOWN_TURNS = 'it is unknown whether members of autoselect/coding-default take turns: only a global token can list them';
 
+/** Without a global token, each node gets the spec three times, to meet members that may take turns. */
+const CHATS_OF_SPEC = 3 * 3;
+
 describe("README's file on a healthy cluster", () => {
   const { neighbours } = parse(lab.clusterFile);
   const prefixes = { neighbours: [pick(neighbours[0], ['name', 'cachePrefix', 'responsePrefix'])] };
@@ -68,7 +71,7 @@ describe("README's file on a healthy cluster", () => {
     expect(document.checks.find(({ id }) => id === 'shared-cache')?.cells.pass).toBe(6);
     const sent = (text: string) =>
       view.record.observations.filter(({ question, outcome }) => outcome.kind !== 'withheld' && JSON.stringify(question).includes(text));
-    expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([3, 0]);
+    expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([CHATS_OF_SPEC, 0]);
     const ofNodes = view.cases.filter(({ test }) => test.check === 'shared-database' && test.node !== undefined);
     expect(ofNodes.map(({ result }) => result.status)).toEqual(['pass', 'pass', 'pass']);
   });
@@ -83,13 +86,13 @@ describe("README's file on a healthy cluster", () => {
   });
 
   test('passes with a budget for the spec alone, and says what that left out', async () => {
-    const { document } = await gate(readmeFile({ ...prefixes, budget: { completions: 3 } }));
+    const { document } = await gate(readmeFile({ ...prefixes, budget: { completions: CHATS_OF_SPEC } }));
     expect(document).toMatchObject({ exitCode: 0, tests: { declared: { passed: 3 } } });
     expect(headlineOf(document)?.text).toContain('This run did not verify that the nodes use Redis, because the budget is too small');
   });
 
   test('is inconclusive with that budget if the cache is required', async () => {
-    const { document } = await gate(readmeFile({ ...prefixes, budget: { completions: 3 }, require: ['shared-cache'] }));
+    const { document } = await gate(readmeFile({ ...prefixes, budget: { completions: CHATS_OF_SPEC }, require: ['shared-cache'] }));
     expect(document.exitCode).toBe(2);
   });
 

@@ -1,5 +1,6 @@
 import { sum } from 'es-toolkit';
 import { afterAll, afterEach, expect, test } from 'vitest';
+import { headlineOf } from '../../../packages/aisbf-check/src/report/headline.js';
 import { chatAs } from '../../lab/client.js';
 import { expectGateToAgree, providerError, QUESTION, runGate, specOn, startTurnsLab, wrongReply } from './oracle.js';
 
@@ -54,7 +55,7 @@ test('a wrong spare gets no chat, and the report says nothing about members', as
     specs: [specOn('spare')],
   });
   expect({ share, findings: document.findings, remarks: document.remarks }).toEqual({ share: 0, findings: [], remarks: undefined });
-  expect(memberChats.map(({ question }) => question.factors.provider).toSorted()).toEqual(['elm', 'oak']);
+  expect(memberChats.map(({ question }) => question.factors.provider).toSorted()).toEqual(['elm', 'elm', 'elm', 'oak', 'oak', 'oak']);
 });
 
 test('a member without listed models gets a remark', async () => {
@@ -62,7 +63,7 @@ test('a member without listed models gets a remark', async () => {
   expect(document).toMatchObject({ exitCode: 0, remarks: [expect.stringMatching(/take turns: the rotation lists no models for elm$/)] });
 });
 
-test('a budget that is enough without the chats of members keeps the gate green', async () => {
+test('a budget that ends before the chats of members gives exit code 2', async () => {
   const specs = [specOn('budget')];
   const { view } = await runGate(turnsLab, [], { specs });
   const { requests = 0, completions = 0 } = view.record.ended?.spent ?? {};
@@ -74,7 +75,8 @@ test('a budget that is enough without the chats of members keeps the gate green'
   for (const budget of [{ requests: otherReads + mostChats }, { completions: mostChats }]) {
     await lab.reset();
     const { document } = await runGate(turnsLab, [], { specs, budget });
-    expect(document).toMatchObject({ exitCode: 0, findings: [], remarks: [expect.stringMatching(/take turns.*the budget was used up$/)] });
+    expect(document).toMatchObject({ exitCode: 2, findings: [] });
+    expect(headlineOf(document)?.text).toContain('budget');
   }
 });
 
@@ -82,27 +84,23 @@ test('a member that rejects three specs gets a warning, and its count is reset e
   const { document, memberChats } = await runGate(turnsLab, [providerError('fir/large', 400)], { specs: threeSpecsOn('rejects') });
   expect(document).toMatchObject({ exitCode: 0, findings: [{ id: 'provider-rejects-calls', severity: 'warning' }] });
   expect(document.findings[0]?.evidence.facts).toEqual(Array(3).fill(expect.stringMatching(/^fir\/large.*400.*not supported/)));
-  expect(document.remarks).toBeUndefined();
+  expect(document.remarks).toEqual([expect.stringContaining('fir/large had rejected a direct chat')]);
   // With a count of 2, one more rejection would start a cooldown.
   const node = lab.node(memberChats.find(({ question }) => question.factors.provider === 'fir')?.question.factors.node ?? '');
   await chatAs(lab, node.url, 'ops', 'fir/large', QUESTION);
   expect((await chatAs(lab, node.url, 'ops', 'fir/large')).status).toBe(200);
 });
 
-test('after any other error of a member, its node sends the provider nothing more', async () => {
-  // Only the direct chats may meet the error, so no chat through the route reaches the third member.
+test('a member that twice returns 500 fails the spec, and a reset follows each error', async () => {
   const specs = [specOn('breaks', { on: ['aisbf-1'], as: ['ops', 'admin'] })];
   const { document, view } = await runGate(turnsLab, [providerError('fir/large', 500)], { specs });
   const sent = view.record.observations.filter(
-    ({ question, outcome }) => question.factors.provider === 'fir' && outcome.kind !== 'withheld',
+    ({ question, outcome }) => question.factors.provider === 'fir' && question.factors.node === 'aisbf-1' && outcome.kind !== 'withheld',
   );
   const statuses = sent.map(({ outcome }) => outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status);
-  expect(statuses.slice(statuses.indexOf(500))).toEqual([500]);
-  expect(document.exitCode).toBe(0);
-  expect(document.findings.flatMap(({ evidence }) => evidence.facts)).toEqual([
-    expect.stringMatching(/^fir\/large.*500/),
-    'the count of failures stays on aisbf-1, so this run sent fir nothing more there',
-  ]);
+  // Each of the two identities has two tries.
+  expect(statuses.slice(statuses.indexOf(500))).toEqual(Array(4).fill([500, 200]).flat());
+  expect(document).toMatchObject({ exitCode: 1, findings: [{ culprits: [{ factor: 'provider', level: 'fir' }] }] });
   expect((await chatAs(lab, lab.node('aisbf-2').url, 'ops', 'fir/large')).status).toBe(200);
 });
 
@@ -110,5 +108,5 @@ test('a retired model behind an inner rotation does not take the other model of 
   const retired = { when: { model: 'ash/large' }, status: 404, text: 'This model is retired.' };
   const { document, share } = await expectGateToAgree(turnsLab, 'around', [retired], { specs: [specOn('around')] });
   expect(share).toBe(0);
-  expect(document.remarks?.join()).toContain("its provider's other models");
+  expect(document.remarks?.join()).toContain('ash/large had failed, and a further chat could start a cooldown');
 });
