@@ -22,7 +22,7 @@ describeDocker('a lab in containers', () => {
   afterAll(() => lab?.stop(), MINUTES);
 
   it('serves every route for every identity, directly and through the balancer', async () => {
-    expect(lab).toMatchObject({ engine: 'docker', expected: [] });
+    expect(lab).toMatchObject({ engine: 'docker', internals: { expected: [] } });
     for (const { identity, model } of modelsOf(lab)) {
       for (const url of [...lab.nodes.map((node) => node.url), lab.balancer.url]) {
         const { status, text } = await chatAs(lab, url, identity, model);
