@@ -12,8 +12,7 @@ const REPLY_MS = 2200;
 
 const takes = (takesMs: number, where: Partial<Behaviour> = {}): Behaviour => ({
   member: 'oak',
-  gives: 500,
-  afterCalls: Number.MAX_SAFE_INTEGER,
+  gives: 'right',
   ifPromptHas: QUESTION,
   takesMs,
   ...where,
