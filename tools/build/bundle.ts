@@ -61,7 +61,14 @@ function sharedHelpers(name: string, packages: readonly string[]): CodeSplitting
 /** `--help` loads only the first group. */
 const helperGroups = () => [
   sharedHelpers('helpers', ALWAYS_LOADED),
-  sharedHelpers('run-helpers', [...ALWAYS_LOADED, 'es-toolkit', 'zod', 'eventsource-parser', 'fast-json-stable-stringify']),
+  sharedHelpers('run-helpers', [
+    ...ALWAYS_LOADED,
+    '@exodus/bytes/encoding-lite.js',
+    'es-toolkit',
+    'zod',
+    'eventsource-parser',
+    'fast-json-stable-stringify',
+  ]),
 ];
 
 /** Joins our own modules into a few files, because Node takes longer to load hundreds of modules than to test a small cluster. */
