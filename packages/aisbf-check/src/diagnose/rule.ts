@@ -36,7 +36,7 @@ export interface Claim {
     /** The command that the user should run next, or undefined for the default. */
     readonly next: string | undefined;
   };
-  /** What the finding's texts are made from. */
+  /** The finding's texts are made from this wording. */
   readonly wording: ChosenWording;
   /** The test cases that failed, were inconclusive or were skipped because of this problem. */
   readonly explains: readonly CaseId[];
