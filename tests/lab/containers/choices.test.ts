@@ -8,14 +8,12 @@ import { expectEnough } from '../../probe/support/documented-grants.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';
 
-const MINUTES = 60_000;
-
 describeDocker('a lab behind HAProxy, on MySQL and Valkey', () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ ...SMALL_LAB, engine: 'docker', containers: { balancer: 'haproxy', database: 'mysql', cache: 'valkey' } });
-  }, 2 * MINUTES);
-  afterAll(() => lab?.stop(), MINUTES);
+  });
+  afterAll(() => lab?.stop());
 
   it('uses the chosen images', async () => {
     const docker = await connectDocker();
@@ -30,7 +28,7 @@ describeDocker('a lab behind HAProxy, on MySQL and Valkey', () => {
 
   it('gives no finding with the grants of docs/reference/grants.md', () => expectEnough(lab));
 
-  it.each(['balancer-ejected-node'])('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
+  it.each(['balancer-ejected-node'])('%s is detected without false positives', async (id) => {
     await expectDiagnosed(lab, faultNamed(lab, id));
   });
 

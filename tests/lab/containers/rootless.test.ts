@@ -33,10 +33,10 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
     engine = await startRootlessDocker();
     const env = { DOCKER_HOST: engine.host };
     await execa(process.execPath, [join(root, 'scripts/images.mjs'), 'mariadb', 'redis', 'nginx', 'node'], { env });
-  }, 10 * MINUTES);
-  afterAll(() => engine?.[Symbol.asyncDispose](), MINUTES);
+  });
+  afterAll(() => engine?.[Symbol.asyncDispose]());
 
-  it('a fault is found in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
+  it('a fault is found in containers to which this machine has no route', async () => {
     const env = { DOCKER_HOST: engine.host };
     // Testcontainers reads DOCKER_HOST once in each process.
     const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', DESCRIBE_LAB], { cwd: root, env });
@@ -47,7 +47,7 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
     ]);
   });
 
-  it('a drill runs there', { timeout: 20 * MINUTES }, async ({ onTestFinished }) => {
+  it('a drill runs there', async ({ onTestFinished }) => {
     const out = await mkdtemp(join(tmpdir(), 'drill-'));
     onTestFinished(() => rm(out, { recursive: true, force: true }));
     const words = ['drill', '--config', 'aisbf', '--only', 'provider', '--out', out, '--json'];
@@ -59,7 +59,7 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
     expect(cells.filter(({ status }) => status !== 'pass')).toEqual([]);
   });
 
-  it('the compose file of a reproduction runs the whole lab in one container', { timeout: 5 * MINUTES }, async () => {
+  it('the compose file of a reproduction runs the whole lab in one container', async () => {
     const { stdout: image } = await execa(process.execPath, [join(root, 'scripts/images.mjs'), 'lab'], {
       env: { DOCKER_HOST: engine.host },
     });
