@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { acceptsConnections } from '../../../packages/lab/src/components/net/tcp.js';
 import { connectDocker } from '../../../packages/lab/src/engines/docker/connect.js';
@@ -12,14 +13,14 @@ import { resetIsolatesTests } from '../../support/reset-isolates.js';
 import { chatAs, modelsOf, streamAs } from '../client.js';
 import { describeDocker } from './support/when-docker.js';
 
-const MINUTES = 60_000;
+const LATE_REPORT_MS = 2000;
 
 describeDocker('a lab in containers', () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 3, engine: 'docker' });
-  }, 2 * MINUTES);
-  afterAll(() => lab?.stop(), MINUTES);
+  });
+  afterAll(() => lab?.stop());
 
   it('serves every route for every identity, directly and through the balancer', async () => {
     expect(lab).toMatchObject({ engine: 'docker', internals: { expected: [] } });
@@ -94,20 +95,47 @@ describeDocker('a lab in containers', () => {
     for (const { spec } of lab.nodes) expect(lab.clusterFile).toContain(`mysqlHost: ${spec.host}`);
   });
 
-  it(
-    'keeps addresses and rows when the stores are restarted',
-    async () => {
-      await lab.mysql.stop();
-      await expect(lab.mysql.root('SELECT 1')).rejects.toThrow(/Failed to query/);
-      await lab.mysql.start();
-      await lab.redis.stop();
-      await lab.redis.start();
-      expect(await lab.mysql.root('SELECT 1 AS one')).toEqual([{ one: 1 }]);
-      expect(await lab.redis.command('PING')).toBe('PONG');
-      await Promise.all([...lab.nodes, lab.staging].map((node) => node.restart()));
-    },
-    MINUTES,
-  );
+  it('keeps addresses and rows when the stores are restarted', async () => {
+    await lab.mysql.stop();
+    await expect(lab.mysql.root('SELECT 1')).rejects.toThrow(/Failed to query/);
+    await lab.mysql.start();
+    await lab.redis.stop();
+    await lab.redis.start();
+    expect(await lab.mysql.root('SELECT 1 AS one')).toEqual([{ one: 1 }]);
+    expect(await lab.redis.command('PING')).toBe('PONG');
+    await Promise.all([...lab.nodes, lab.staging].map((node) => node.restart()));
+  });
+
+  it.for(['stop', 'kill'] as const)('a restarted store stays reachable if the engine reports its %s late', async (end) => {
+    const { docker, redis } = labContainers(lab);
+    const containers = Object.getPrototypeOf(docker.getContainer(redis.container.id));
+    const { wait } = containers;
+    const reports: Promise<unknown>[] = [];
+    await redis.stop();
+    // Under load, Docker can hold the response to `wait` until it has started the container again.
+    using lateWait = vi.spyOn(containers, 'wait').mockImplementationOnce(function (this: unknown) {
+      reports.push(wait.call(this).then((status: unknown) => sleep(LATE_REPORT_MS, status)));
+      return reports[0];
+    });
+    await redis.start();
+    await redis.container[end]();
+    await redis.start();
+    await Promise.all(reports);
+    await setImmediate();
+    expect(lateWait).toHaveBeenCalled();
+    expect(redis.container.alive()).toBe(true);
+    expect(await lab.redis.command('PING')).toBe('PONG');
+  });
+
+  it('starts a node again after a start that failed', async () => {
+    const node = lab.node('aisbf-2');
+    const { extras } = labContainers(lab).node(node.spec.id).docker;
+    extras.env = { NODE_OPTIONS: '--no-such-option' };
+    await expect(node.restart()).rejects.toThrow('Failed to start aisbf-2');
+    delete extras.env;
+    await lab.reset();
+    expect(await chatAs(lab, node.url, 'ops', 'beta/chat-model')).toMatchObject({ status: 200 });
+  });
 
   it('reports a node that exits right after its start as stopped, keeps its log and closes its port, after every restart', async () => {
     const [node] = lab.nodes;

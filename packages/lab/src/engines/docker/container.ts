@@ -59,7 +59,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   if (firstNetwork === undefined) throw new Error(`Failed to start ${plan.part}: it has no network. Please report this.`);
   const log = new LogTailBuffer();
   const ports = plan.ends === true ? [] : plan.ports;
-  const state = { alive: true, addresses: new Map<string, string>(), ports: new Map<number, number>() };
+  const state = { alive: true, isRemoved: false, addresses: new Map<string, string>(), ports: new Map<number, number>() };
 
   async function refresh(id: string): Promise<void> {
     const { NetworkSettings } = await docker.getContainer(id).inspect();
@@ -79,18 +79,21 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     }
   }
 
-  /** Resolves with the exit code as soon as the container exits, so that no caller waits for a dead container. */
-  function watchExit(id: string): Promise<number> {
+  /**
+   * Resolves with the exit code as soon as the container exits. `stop` and `kill` wait for it, because a busy engine can report the
+   * exit after the next start, and the running container would then count as dead.
+   */
+  let exited = Promise.resolve(UNKNOWN_EXIT_CODE);
+  function watchExit(id: string): void {
     state.alive = true;
-    const exitCode = docker
+    exited = docker
       .getContainer(id)
       .wait()
       .then(({ StatusCode }: { readonly StatusCode: number }) => StatusCode)
-      .catch(() => UNKNOWN_EXIT_CODE);
-    return exitCode.then((code) => {
-      state.alive = false;
-      return code;
-    });
+      .catch(() => UNKNOWN_EXIT_CODE)
+      .finally(() => {
+        state.alive = false;
+      });
   }
 
   const addressLookup = {
@@ -139,7 +142,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     }
   }
   const strategy = toWaitStrategy(async (id) => {
-    const exited = watchExit(id);
+    watchExit(id);
     await refresh(id);
     if (plan.ends !== true) return untilReady(plan, addressLookup, exited);
     await exited;
@@ -194,8 +197,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     async kill() {
       if (!state.alive) return;
       await container.kill();
-      await container.wait();
-      state.alive = false;
+      await exited;
     },
     signal: async (name) => void (await container.kill({ signal: name })),
     pause: async () => void (await container.pause()),
@@ -208,12 +210,12 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
       const { State } = await container.inspect();
       if (State.Paused) await container.unpause();
       await container.stop({ t: GRACE_SECONDS });
-      state.alive = false;
+      await exited;
     },
     async start() {
       const since = Math.floor(Date.now() / 1000);
       await container.start();
-      const exited = watchExit(id);
+      watchExit(id);
       log.follow(await client.container.logs(container, { since, stdout: true, stderr: true, follow: true }));
       await refresh(id);
       await untilReady(plan, addressLookup, exited);
@@ -230,7 +232,9 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     refresh: () => refresh(id),
     async remove() {
       state.alive = false;
-      await container.remove({ force: true, v: true });
+      // A node whose next container has failed to start removes this one again.
+      if (!state.isRemoved) await container.remove({ force: true, v: true });
+      state.isRemoved = true;
     },
     writeFile: (path, text) => started.copyContentToContainer([{ content: text, target: path }]),
     async exec(command) {
