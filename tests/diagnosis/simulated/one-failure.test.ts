@@ -113,6 +113,15 @@ test('a provider that begins to hang on all nodes gets no reset, which would sta
   expect(outcome).toMatchObject({ exitCode: 1, cooldowns: [] });
 });
 
+test.each([
+  ['a spare', { 'oak/big': 10, 'elm/big': 5 }],
+  ['members in turn', { 'oak/big': 10, 'elm/big': 10 }],
+])('a link that begins to hang is named, and not the reads that wait behind its second try, with %s', async (_, support) => {
+  const hangs = { member: 'oak', gives: 504, takesMs: 30_000, afterCalls: 1, nodes: ['n1'] } as const;
+  const { findings } = await gate([hangs], { rotations: { support }, balancer: 'none', specs: specsOn('rotation/support', 3) });
+  expect(findings.map(({ title }) => title)).toEqual(['Chats with provider oak fail on n1']);
+});
+
 test('without a global token, the default time-out lets six nodes take turns at a slow model', async () => {
   const specs = specsOn('rotation/support', 3, { as: 'admin' });
   expect((await gate([], { file: ONLY_USER, nodes: 6, chatMs: 30_000, specs })).exitCode).toBe(0);

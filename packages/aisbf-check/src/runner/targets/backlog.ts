@@ -34,7 +34,7 @@ export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: Http
   for (const node of possibleTargetsOf(request, ledgers.cluster)) {
     const ledger = ledgers.of(node);
     // The wait ends when a stuck node responds at all, or any other node responds quickly. It is futile if the node did not do so before.
-    const mayCatchUp = isAbandoned ? hasRespondedToLastRequest(ledger) : hasBeenQuickSinceLastFailure(ledger);
+    const mayCatchUp = isAbandoned ? hasRespondedLast(ledger) : hasBeenQuickSinceLastFailure(ledger);
     if (!mayCatchUp) continue;
     ledger.stuckOn = isAbandoned ? request : undefined;
     // The first request that has to wait starts the polling, and all others share it.
@@ -42,7 +42,11 @@ export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: Http
   }
 }
 
-const hasRespondedToLastRequest = ({ ended }: Ledger): boolean => ended.at(-1)?.status !== undefined;
+/** True if the node has responded to its last request, or to a poll since. */
+function hasRespondedLast({ ended, pollRespondedMs = Number.NEGATIVE_INFINITY }: Ledger): boolean {
+  const last = ended.at(-1);
+  return last !== undefined && (last.status !== undefined || pollRespondedMs >= last.endMs);
+}
 
 /** True if some response since the last failure took less than 1 s. */
 function hasBeenQuickSinceLastFailure({ ended }: Ledger): boolean {
@@ -73,6 +77,7 @@ async function pollUntilCaughtUp({ clock }: Ledgers, send: SendSideProbe, node: 
     const sentMs = clock.now();
     const hasResponded = await send(node.name);
     const waitedMs = clock.now() - sentMs;
+    if (hasResponded) node.pollRespondedMs = clock.now();
     if (!showsBlockedNode(hasResponded, waitedMs)) node.stuckOn = undefined;
     // A stuck node need only get free, however slowly it responds. Any other node is not polled again once it fails to respond.
     const stopsEarly = wasStuck ? node.stuckOn === undefined : !hasResponded;

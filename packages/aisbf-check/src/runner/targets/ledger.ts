@@ -67,6 +67,8 @@ export interface Ledger {
   hasTimedOutWithoutOurLoad?: true;
   /** The expensive request that the run gave up, if the node has responded to nothing since. */
   stuckOn?: HttpRequest | undefined;
+  /** When the node last responded to a poll of `backlog`, which `ended` omits. */
+  pollRespondedMs?: number;
   /** Resolves when the node has served the requests that piled up behind our last long request. */
   backlog?: () => Promise<void>;
   /** The pending `GET /` that tests this node while requests hang at the balancer. It resolves to true if the node is blocked. */
