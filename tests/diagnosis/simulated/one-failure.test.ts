@@ -122,6 +122,26 @@ test.each([
   expect(findings.map(({ title }) => title)).toEqual(['Chats with provider oak fail on n1']);
 });
 
+describe('a time-out through a route', () => {
+  const slow = { member: 'oak/big', ifPromptHas: 'Case 2.', gives: 'right', takesMs: 90_000, nodes: ['n1'], times: 1 } as const;
+  const more = { rotations: { support: { 'oak/big': 10, 'elm/big': 5 } }, balancer: 'none' } as const;
+
+  test('does not prove that its node is at fault', async () => {
+    const { exitCode, findings } = await gate([slow], { ...more, specs: specsOn('rotation/support', 3) });
+    expect(exitCode).toBe(1);
+    expect(findings).toMatchObject([{ title: 'One chat through n1 timed out', attribution: 'ambiguous', fix: null }]);
+    expect(findings[0]?.rivals).toContainEqual([{ factor: 'provider', level: 'oak' }]);
+  });
+
+  test('does if chats with another provider time out there too', async () => {
+    const rotations = { support: { 'oak/big': 10 }, smalltalk: { 'elm/big': 10 } };
+    const specs = [spec(1, 'support'), spec(3, 'smalltalk'), spec(4, 'smalltalk'), spec(2, 'support'), spec(5, 'smalltalk')];
+    const onElm = { ...slow, member: 'elm/big', ifPromptHas: 'Case 5.' };
+    const { findings } = await gate([{ ...slow, afterCalls: 0 }, onElm], { ...more, rotations, specs });
+    expect(findings).toMatchObject([{ title: 'Some requests to n1 hang', attribution: 'attributed', fix: 'infrastructure' }]);
+  });
+});
+
 test('without a global token, the default time-out lets six nodes take turns at a slow model', async () => {
   const specs = specsOn('rotation/support', 3, { as: 'admin' });
   expect((await gate([], { file: ONLY_USER, nodes: 6, chatMs: 30_000, specs })).exitCode).toBe(0);

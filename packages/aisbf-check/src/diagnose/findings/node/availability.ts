@@ -208,6 +208,14 @@ export const nodeDropsConnections = {
       title: 'Some requests to {suspect} hang',
       firstCheck: 'Read the log of {suspect} for one of these requests: what is it waiting for?',
     },
+    'one-chat': {
+      title: 'One chat through {suspect} timed out',
+      layer: null,
+      symptom: null,
+      fix: null,
+      firstCheck:
+        'Run again. If chats time out only on {suspect}, read in its log what they wait for. Otherwise the model is slow at times; if your application waits longer, raise `timeoutMs`.',
+    },
   },
 } as const satisfies FindingDefinition;
 

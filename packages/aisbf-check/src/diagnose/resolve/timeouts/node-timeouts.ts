@@ -1,6 +1,8 @@
 import { intersection, uniq } from 'es-toolkit';
-import { failedWith, probedNodesOf, providersOf } from '../../../judge/result-queries.js';
+import { casesWithIds, failedWith, probedNodesOf, providersOf } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { makeClaim } from '../../claims/make-claim.js';
+import { reachableProvidersOf } from '../../facts/chats.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut } from '../../facts/node-states.js';
 import { providerSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
@@ -8,7 +10,7 @@ import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { claimByClaim, failuresOf, groupUnderCause, replacing, suspectsOf, suspectsOnly, withFacts, withRivals } from '../claim-helpers.js';
 import { findStalledStoreClaim } from './stalled-store.js';
-import { hasOnlyTimeouts } from './timed-out-requests.js';
+import { hasOnlyTimeouts, timedOutRequests } from './timed-out-requests.js';
 
 /** Decides whether a node is at fault, for each claim whose failures are all time-outs. */
 export const decideNodeTimeouts = claimByClaim((view, claims, claim) => {
@@ -29,7 +31,7 @@ const blamesSomeNodes = (view: RunView, claim: Claim): boolean =>
  */
 function requireComparisonOfNodes(view: RunView, claims: readonly Claim[], nodeClaim: Claim): readonly Claim[] {
   const timeouts = failuresOf(view, nodeClaim);
-  if (timeouts.some((timeout) => passesOnSomeNode(view, timeout))) return claims;
+  if (timeouts.some((timeout) => passesOnSomeNode(view, timeout))) return doubtSingleChat(view, claims, nodeClaim);
 
   const nodes = joinAllNames(suspectsOf(nodeClaim, 'node'));
   const fact = `nodes could not be compared: requests to ${nodes} timed out, and no identical request passed on another node`;
@@ -42,6 +44,24 @@ function requireComparisonOfNodes(view: RunView, claims: readonly Claim[], nodeC
   // Each rival is an alternative explanation with its own list of suspects: one provider, or the whole cluster if none was called.
   const rivals = calledProviders.length === 0 ? [[wholeClusterSuspect]] : calledProviders.map((provider) => [providerSuspect(provider)]);
   return replacing(claims, [nodeClaim], withFacts(withRivals(nodeClaim, rivals), fact));
+}
+
+/** A model is slow at times, on any node. So if the run's only time-out is that of a chat, its providers are as likely as its node. */
+function doubtSingleChat(view: RunView, claims: readonly Claim[], nodeClaim: Claim): readonly Claim[] {
+  const [timeout, ...others] = timedOutRequests(view);
+  const { id, culprits, facts } = nodeClaim.finding;
+  if (id !== 'node-drops-connections' || timeout?.request.chat === undefined || others.length > 0) return claims;
+  const providers = reachableProvidersOf(timeout);
+  const doubted = makeClaim('controls', {
+    finding: { id, variant: 'one-chat' },
+    suspects: culprits,
+    facts,
+    explains: casesWithIds(view, nodeClaim.explains),
+    comparedWith: nodeClaim.comparedWith,
+    attribution: 'ambiguous',
+    rivals: providers.map((provider) => [providerSuspect(provider)]),
+  });
+  return replacing(claims, [nodeClaim], doubted);
 }
 
 /**
