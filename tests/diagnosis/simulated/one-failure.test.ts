@@ -82,6 +82,22 @@ describe('the direct chat of one spec takes no result from the others', () => {
     expect(outcome.exitCode).toBe(1);
     expect(outcome.chats.filter(({ sentMs, endMs }) => endMs - sentMs >= slow.takesMs).length).toBeLessThanOrEqual(4);
   });
+
+  test.each([
+    ['go to one node only', { on: 'n2' }, ['n2']],
+    ['are slow on every node', {}, undefined],
+  ])('also if the specs %s', async (_, keys, nodes) => {
+    const specs = specsOn('rotation/support', 12, keys);
+    const outcome = await gate([{ ...slow, ifPromptHas: QUESTION, nodes }], { rotations, balancer: 'none', specs });
+    const slowChats = outcome.chats.filter(({ node, sentMs, endMs }) => node === 'n2' && endMs - sentMs >= slow.takesMs);
+    expect([outcome.exitCode, outcome.cooldowns]).toEqual([1, []]);
+    expect(slowChats.length).toBeLessThanOrEqual(5);
+  });
+
+  test('but two slow specs leave the others their results', async () => {
+    const behaviours = ['Case 2.', 'Case 3.'].map((ifPromptHas) => ({ ...slow, ifPromptHas }));
+    expect(withoutPass(await gate(behaviours))).toEqual(['q2 fail', 'q3 fail']);
+  });
 });
 
 describe("the failed control chat of one model takes no result from the provider's other model", () => {
