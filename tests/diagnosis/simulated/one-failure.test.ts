@@ -158,6 +158,18 @@ describe('a time-out through a route', () => {
   });
 });
 
+test("a cooldown that an application starts during the run is named as the reason for the specs' missing results", async () => {
+  const outcome = await gate([{ member: 'oak', gives: 500, ifPromptHas: 'Customer', afterCalls: 5 }], {
+    rotations: { support: { 'oak/big': 10, 'elm/big': 5 } },
+    balancer: 'none',
+    specs: specsOn('rotation/support', 8),
+    applications: [{ model: 'oak/big', everyMs: 3000, nodes: ['n2'] }],
+  });
+  expect(outcome.gateChats.flatMap(({ cooldowns }) => cooldowns)).toEqual([]);
+  expect(outcome.findings).toMatchObject([{ title: 'Every node refuses to call provider oak' }]);
+  expect(outcome.findings[0]?.evidence.facts).toContainEqual(expect.stringContaining('3 nodes refused oak'));
+});
+
 test('without a global token, the default time-out lets six nodes take turns at a slow model', async () => {
   const specs = specsOn('rotation/support', 3, { as: 'admin' });
   expect((await gate([], { file: ONLY_USER, nodes: 6, chatMs: 30_000, specs })).exitCode).toBe(0);

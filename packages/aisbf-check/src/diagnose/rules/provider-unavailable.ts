@@ -1,4 +1,4 @@
-import { minBy } from 'es-toolkit';
+import { minBy, uniq } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
 import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
@@ -58,7 +58,7 @@ const neighbourThatMayShareState = (view: RunView): string | undefined =>
   casesOfCheck(view, 'prefix-isolation').find((testCase) => dataFieldIs(testCase, 'state', 'unknown'))?.test.part;
 
 /** @param broken all providers that complete no chat through any node */
-function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
+function claimFor(view: RunView, { provider }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
@@ -82,7 +82,7 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
       ...(failover === undefined ? [] : [failover.fact]),
-      `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
+      `${plural(uniq(refusals.map(nodeOfChat)).length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
       ...facts,
       ...remaining.facts,
       ...listFact('declared routes that call it directly', routes),
@@ -91,6 +91,14 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
     explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
   });
   return [by === 'hand' ? claim : asWarningIfSpareServes(view, claim)];
+}
+
+/** True if a node has completed a direct chat with the provider, and has then begun to refuse it. */
+function isRefusedAfterCompletion(view: RunView, provider: string): boolean {
+  const calls = directCallsToProvider(view, provider);
+  const followsCompletion = (refusal: Exchange): boolean =>
+    calls.some((call) => isCompleted(call) && nodeOfChat(call) === nodeOfChat(refusal) && call.toMs <= refusal.fromMs);
+  return calls.some((call) => saysDisabled(call.reading.meaning) && followsCompletion(call));
 }
 
 /** Proposes a finding for a provider that every node refuses to call, unless a response of this run shows how it failed. */
@@ -107,13 +115,13 @@ export const providerUnavailable: Rule = {
     const failedInRoutes = new Set(failedMembers.flat());
     const mayHaveFailedInRoutes = new Set(failedMembers.filter((members) => !members.some(failsDirectChats)).flat());
     const neverCalled = neverWorking.filter(({ provider, failing }) => failing.length === 0 && !mayHaveFailedInRoutes.has(provider));
-    // Such a provider completed its control chats, and was refused only after a spec.
+    // Such a provider completed its control chats. Then a spec or an application started its cooldown.
     const isOwnCooldown = (provider: string): boolean => ownCooldownsOf(view).some((cooldown) => cooldown.provider === provider);
     const lost = statuses.filter(
       ({ provider, working, failing }) =>
         working.length > 0 &&
         failing.length === 0 &&
-        isOwnCooldown(provider) &&
+        (isOwnCooldown(provider) || isRefusedAfterCompletion(view, provider)) &&
         failedCallsTo(view, provider).every(({ reading }) => saysDisabled(reading.meaning)) &&
         !failedInRoutes.has(provider),
     );
