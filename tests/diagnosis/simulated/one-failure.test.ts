@@ -85,7 +85,7 @@ describe('the direct chat of one spec takes no result from the others', () => {
 
   test.each([
     ['go to one node only', { on: 'n2' }, ['n2']],
-    ['are slow on every node', {}, undefined],
+    ['are slow on every node', {}, ['n1', 'n2', 'n3']],
   ])('also if the specs %s', async (_, keys, nodes) => {
     const specs = specsOn('rotation/support', 12, keys);
     const outcome = await gate([{ ...slow, ifPromptHas: QUESTION, nodes }], { rotations, balancer: 'none', specs });
