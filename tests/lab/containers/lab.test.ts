@@ -127,11 +127,18 @@ describeDocker('a lab in containers', () => {
     expect(await lab.redis.command('PING')).toBe('PONG');
   });
 
-  it('starts a node again after a start that failed', async () => {
+  it('starts a node again after it exited before its port was published', async () => {
     const node = lab.node('aisbf-2');
+    const containers = Object.getPrototypeOf(labContainers(lab).docker.getContainer('any'));
+    const { start, wait } = containers;
+    using earlyExit = vi.spyOn(containers, 'start').mockImplementationOnce(async function (this: unknown) {
+      await start.call(this);
+      await wait.call(this);
+    });
     const { extras } = labContainers(lab).node(node.spec.id).docker;
     extras.env = { NODE_OPTIONS: '--no-such-option' };
     await expect(node.restart()).rejects.toThrow('Failed to start aisbf-2');
+    expect(earlyExit).toHaveBeenCalledOnce();
     delete extras.env;
     await lab.reset();
     expect(await chatAs(lab, node.url, 'ops', 'beta/chat-model')).toMatchObject({ status: 200 });

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { noop } from 'es-toolkit';
 import { withoutMsw } from 'fake-aisbf/net';
 import type { StartedTestContainer } from 'testcontainers';
 import { LabNotStarted } from '../../support/errors.js';
@@ -179,6 +180,8 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   } catch (cause) {
     if (cause instanceof LabNotStarted) throw cause;
     const exitInfo = createdId === undefined ? undefined : await readExitInfo(docker, createdId);
+    // Testcontainers has removed the container, unless it exited before its ports were published. Its name would then block the next start.
+    if (createdId !== undefined) await docker.getContainer(createdId).remove({ force: true, v: true }).catch(noop);
     const why = exitInfo?.ended ?? (cause instanceof Error ? cause.message : String(cause));
     const lines = log.tail() || exitInfo?.lines || '(it wrote nothing)';
     throw new Error(`Failed to start ${plan.part} (${plan.image}): ${why}. Please look at its last lines:\n${lines}`, { cause });
