@@ -15,7 +15,7 @@ x-restart: &quiet
 
 x-script: &script
   <<: *quiet
-  image: ${AISBF_CHECK_IMAGE_NODE:-node:22-slim}
+  image: ${AISBF_CHECK_IMAGE_NODE:-node:26-slim}
   volumes: ['..:/app:ro', './by-hand:/lab']
 
 x-node: &node

@@ -114,7 +114,7 @@ export async function stopDocker() {
   const pid = ours();
   if (pid === undefined) return talk('no engine of ours is running');
   process.kill(pid, 'SIGTERM');
-  for (const since = Date.now(); Date.now() - since < PATIENCE_MS && startTime(pid) !== undefined; ) await sleep(100);
+  for (const since = Date.now(); Date.now() - since < PATIENCE_MS && startTime(pid) !== undefined;) await sleep(100);
   rmSync(MARK, { force: true });
   talk('stopped');
 }

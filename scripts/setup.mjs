@@ -15,10 +15,22 @@ function talk(line) {
   process.stderr.write(`${line}\n`);
 }
 
+const NODE_MAJOR = 26;
+export const isNodeTooOld = Number.parseInt(process.versions.node, 10) < NODE_MAJOR;
+
 function checkNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
-  throw new SetupError(`Failed to set up: Node ${process.versions.node} is too old. Please use Node 20.19 or newer.`);
+  if (isNodeTooOld)
+    throw new SetupError(`Failed to set up: Node ${process.versions.node} is too old. Please use Node ${NODE_MAJOR} or newer.`);
+}
+
+/** Runs this script again with the required Node.js, which npm keeps in its cache. Returns the exit code. */
+export function rerunWithNewNode() {
+  const system = `${process.platform}-${process.arch}`;
+  const build = `${system === 'darwin-arm64' ? 'node-bin' : 'node'}-${system}@${NODE_MAJOR}`;
+  talk(
+    `setup: Node ${process.versions.node} is too old, so this command uses the npm package ${build}. Other commands need Node ${NODE_MAJOR} installed.`,
+  );
+  return spawnNpm(['exec', '--yes', `--package=${build}`, '--', 'node', ...process.argv.slice(1)], { stdio: 'inherit' }).status ?? 1;
 }
 
 /** The demo and the tests start labs, so on Windows they install nothing. */

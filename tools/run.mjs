@@ -19,7 +19,7 @@ try {
     input: { cli: entry('cli'), ...(existsSync(entry('worker')) && { worker: entry('worker') }) },
     platform: 'node',
     tsconfig: join(root, 'tsconfig.json'),
-    transform: { target: 'node20' },
+    transform: { target: 'node26' },
     // These packages load files of their own at run time.
     external: ['testcontainers', 'jsonc-parser', 'rolldown', 'node-sqlite3-wasm'],
     checks: { ineffectiveDynamicImport: false },
@@ -31,6 +31,6 @@ try {
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
-// Node 20 may spin for ever while it takes down what a lab in this process left behind.
+// A lab in this process may have left handles that would keep it alive.
 await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))));
 process.exit();

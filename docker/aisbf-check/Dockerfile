@@ -1,6 +1,6 @@
 # The image of aisbf-check: every command but those of the lab. `npm run image` puts the installed packages into its build context,
 # so that the build itself reaches no registry and runs no program.
-ARG BASE=node:22-slim
+ARG BASE=node:26-slim
 FROM ${BASE}
 COPY node_modules /app/node_modules
 ENV PATH=/app/node_modules/.bin:$PATH

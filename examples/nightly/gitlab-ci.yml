@@ -1,6 +1,6 @@
 # A job for a pipeline schedule. AISBF_CHECK_TOKEN and the other variables of the cluster file are masked variables of the project.
 nightly:
-  image: node:22
+  image: node:26
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:

@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - id: python
         uses: actions/setup-python@v6
         with: { python-version: "3.12" }

@@ -12,7 +12,7 @@ const BUNDLE = path('node_modules/.cache/imported-sources');
  */
 export async function importSources(sources) {
   const input = Object.fromEntries(sources.map((source, index) => [`source-${index}`, path(`${source}.ts`)]));
-  const bundle = await rolldown({ input, platform: 'node', external: /^[@a-z][^:]*$/, transform: { target: 'node20' } });
+  const bundle = await rolldown({ input, platform: 'node', external: /^[@a-z][^:]*$/, transform: { target: 'node26' } });
   await bundle.write({ dir: BUNDLE, format: 'esm', cleanDir: true, entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' });
   await bundle.close();
   const modules = await Promise.all(Object.keys(input).map((name) => import(pathToFileURL(join(BUNDLE, `${name}.mjs`)).href)));

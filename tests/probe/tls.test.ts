@@ -4,17 +4,16 @@ import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
-import selfsigned from 'selfsigned';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Tls } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { tlsRequest } from '../../packages/aisbf-check/src/engine/probes/tls.js';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { clusterOf, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
+import { certificateFor } from '../support/certificates.js';
 
 const NAME = 'node-1.example.test';
-const DAY_MS = 86_400_000;
 const request = get(node('n1'), '/health');
 
 /** Starts a server that records its requests. Its self-signed certificate was issued so many days ago and is valid for 30. */
@@ -23,16 +22,7 @@ async function tlsServer(
   age: number,
   { clientCa, ...more }: { requestCert?: boolean; rejectUnauthorized?: boolean; clientCa?: string } = {},
 ) {
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - age * DAY_MS });
-  const { cert, private: key } = selfsigned.generate([{ name: 'commonName', value: NAME }], {
-    keySize: 2048,
-    days: 30,
-    extensions: [
-      { name: 'basicConstraints', cA: true },
-      { name: 'subjectAltName', altNames: [{ type: 2, value: NAME }] },
-    ],
-  });
-  vi.useRealTimers();
+  const { cert, key } = certificateFor(NAME, age);
   const ca = join(folder, `${age}.pem`);
   await writeFile(ca, cert);
   const seen: string[] = [];
@@ -93,10 +83,10 @@ describe('TLS is verified', () => {
   });
 
   it('a server that requires a client certificate responds only if it gets one', async () => {
-    const pems = selfsigned.generate([{ name: 'commonName', value: 'checker' }], { keySize: 2048, days: 30 });
+    const pems = certificateFor('checker', 0);
     const [cert, key] = [join(folder, 'client.pem'), join(folder, 'client.key')];
     await writeFile(cert, pems.cert);
-    await writeFile(key, pems.private);
+    await writeFile(key, pems.key);
     const demanding = await tlsServer(folder, 2, { requestCert: true, rejectUnauthorized: true, clientCa: pems.cert });
     try {
       const tls = { ca: demanding.ca, serverName: NAME };

@@ -3,9 +3,6 @@ import { CostReporter } from './cost-reporter.js';
 import { countTests } from './count-tests.js';
 import { SlowFirst } from './slow-first.js';
 
-/** A worker runs much code a few times. With V8's defaults, Node 20 spends a fifth of its CPU time on optimizing that code. */
-const V8_FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000', '--min-semi-space-size=32'] : [];
-
 const ALLURE: [string, Record<string, unknown>] = [
   'allure-vitest/reporter',
   { resultsDir: 'reports/allure-results/suites', reportMatchers: false },
@@ -41,8 +38,7 @@ export const sharedSettings: ViteUserConfig = {
     setupFiles: ['tests/support/measure-cpu.ts'],
     // Loading all modules again for each file would take a quarter of the time.
     isolate: false,
-    execArgv: V8_FLAGS,
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     // Lab tests often wait, so 2 cores can serve 3 workers.
     maxWorkers: 3,
     sequence: { sequencer: SlowFirst },

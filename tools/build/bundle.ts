@@ -77,7 +77,7 @@ export async function bundle(folder: string, entries: Entries): Promise<void> {
     input: mapValues(entries, (source) => join(folder, 'src', `${source}.ts`)),
     platform: 'node',
     plugins: [externalPackages(folder), inlineReleaseList],
-    transform: { target: 'es2023' },
+    transform: { target: 'node26' },
     tsconfig: join(folder, 'tsconfig.build.json'),
     // This keeps the code that reads the releases' files out of aisbf-check's start.
     treeshake: { moduleSideEffects: [{ test: /fake-aisbf[\\/]src/, sideEffects: false }] },

@@ -41,7 +41,7 @@ export async function outcomesOfRelease({ release, folder, routes, geminiUrl }: 
   });
   const url = `http://127.0.0.1:${PORT}`;
   try {
-    while (node.exitCode === null) {
+    while (node.nodeChildProcess.exitCode === null) {
       // Any response will do, because the files may limit the rate of requests.
       if (await send(`${url}/favicon.ico`).catch(() => undefined)) return await sendFirstChats(url, GLOBAL_TOKEN, routes);
       await setTimeout(POLL_MS);

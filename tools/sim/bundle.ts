@@ -56,7 +56,7 @@ export async function bundleSimulator(
     input: join(root, 'tools/sim', entry),
     platform: 'node',
     tsconfig: join(root, 'tsconfig.json'),
-    transform: { target: 'node20' },
+    transform: { target: 'node26' },
     external: ['testcontainers', 'jsonc-parser', 'node-sqlite3-wasm', '@sinonjs/fake-timers'],
     checks: { ineffectiveDynamicImport: false },
     plugins: [seamsIn(root), entry === 'gates.ts' ? switchesIn(root) : productOf(checkout)],

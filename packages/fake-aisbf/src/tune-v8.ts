@@ -1,7 +1,7 @@
 import process from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 
-const NEWEST_NODE_WITH_FLAGS = 24;
+const NEWEST_NODE_WITH_FLAGS = 26;
 
 /** The large modules of Node.js that our dependencies load. */
 const BUILTIN_MODULES = ['assert', 'crypto', 'dns', 'http', 'http2', 'tls', 'zlib'];
@@ -20,8 +20,7 @@ const FLAGS = [
 export function tuneV8(): void {
   if (Number.parseInt(process.versions.node, 10) > NEWEST_NODE_WITH_FLAGS) return;
   // Once a flag has changed, V8 rejects the compiled code that Node.js ships for its own modules. Reading `Request` loads that of `fetch`.
-  // Node.js 21 to 22.2 lacks `getBuiltinModule`.
-  for (const name of BUILTIN_MODULES) process.getBuiltinModule?.(name);
+  for (const name of BUILTIN_MODULES) process.getBuiltinModule(name);
   Reflect.get(globalThis, 'Request');
   for (const flag of FLAGS) setFlagsFromString(flag);
 }

@@ -12,7 +12,7 @@ const server = setupServer(
   http.all('*', () => new HttpResponse('another handler', { status: 418 })),
 );
 
-beforeAll(() => server.listen({ onUnhandledRequest: 'error' }));
+beforeAll(() => server.listen({ onUnhandledFrame: 'error' }));
 afterEach(async () => {
   server.resetHandlers();
   await node.reset();

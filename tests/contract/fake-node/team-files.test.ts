@@ -142,7 +142,7 @@ describe('the option config', () => {
 test('under msw, the user and the files last over a reset', async () => {
   await using node = await mockAisbf({ config: await folderWith(TEAM), user: 'helpbot' });
   const server = setupServer(...node.handlers);
-  server.listen({ onUnhandledRequest: 'error' });
+  server.listen({ onUnhandledFrame: 'error' });
   onTestFinished(() => server.close());
   node.behave({ kind: 'status', status: 500 }, 'northwind');
   expect(await chatText(node.clientOptions('helpbot'), 'rotation/helpdesk')).toContain('hello from contoso');

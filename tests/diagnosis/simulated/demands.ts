@@ -116,7 +116,7 @@ export const onlyNoise: Demand = {
 /** Generates `count` worlds for a demand. The same seed gives the same worlds. */
 export function* worldsOf({ conditions, counts = () => true, moreRequests = 0 }: Demand, count: number, seed: number): Iterable<World> {
   const random = seededRandom(seed);
-  for (let found = 0; found < count; ) {
+  for (let found = 0; found < count;) {
     const world = worldOf(Math.floor(random() * 2 ** 32), conditions(random));
     if (world === undefined || !counts(world)) continue;
     found += 1;

@@ -15,7 +15,7 @@ const OWN_TEST = "import { test } from 'vitest'; test.todo('own');";
 test.for(VITEST_VERSIONS.filter(({ major }) => major >= 4))(
   'in Vitest $major, a tag filter sends its specs and shows their failures',
   async (version, { skip }) => {
-    skip(!isInstalled(version), 'this Vitest or its Node.js is missing: npm run setup installs them');
+    skip(!isInstalled(version), 'this Vitest is missing: npm run setup installs it');
     await using node = await startTinyNode({ pages: { '/good': {} } });
     const files = filesFor(node, '- { name: good, request: GET /good }');
     const more = { 'specs/b.yaml': '- { name: bad, tags: [smoke, slow], request: GET /bad }', 'own.test.mjs': OWN_TEST };

@@ -66,7 +66,13 @@ test('a filtered run sends only the selected specs, and reports their finding an
 test('a shard tells its own spec files from those of other shards, and from other test files', async () => {
   const { vitest, project, folder } = await load({ shard: '1/2' }, []);
   const files = ['a.yaml', 'b.yaml', 'c.yaml'].map((name) => join(folder, name));
-  const context = { vitest, project, injectTestProjects: async () => [], experimental_defineCacheKeyGenerator: vi.fn() };
+  const context = {
+    vitest,
+    project,
+    injectTestProjects: async () => [],
+    defineCacheKeyGenerator: vi.fn(),
+    experimental_defineCacheKeyGenerator: vi.fn(),
+  };
   const selected = new SelectedFiles(context, new Set(files), async () => new Set());
   selected.announced = [...files, join(folder, 'own.test.js')].map((file) => project.createSpecification(file));
   const inShard = (await new vitest.config.sequence.sequencer(vitest).shard([...selected.announced])).map(({ moduleId }) => moduleId);

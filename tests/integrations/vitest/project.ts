@@ -59,7 +59,7 @@ export async function aProject(
 
   /** Starts Vitest in a process group of its own, as a shell does. */
   function vitest(...args: readonly string[]) {
-    const child = execa(version.node, [join(version.folder, 'vitest.mjs'), ...args], {
+    const child = execa(process.execPath, [join(version.folder, 'vitest.mjs'), ...args], {
       cwd: folder,
       env: { PATH: process.env['PATH'] ?? '', HOME: folder, TMPDIR: temporary, NO_COLOR: '1', ...env },
       extendEnv: false,

@@ -11,7 +11,7 @@ const count = ({ requests }: TinyNode, ending: string): number => requests.filte
 
 /** Declares the tests of what differs between the versions of Vitest. */
 export function testPluginIn(version: VitestVersion): void {
-  beforeEach(({ skip }) => skip(!isInstalled(version), 'this Vitest or its Node.js is missing: npm run setup installs them'));
+  beforeEach(({ skip }) => skip(!isInstalled(version), 'this Vitest is missing: npm run setup installs it'));
 
   const projectWith = (nodes: readonly TinyNode[], files: Readonly<Record<string, string>>) =>
     aProject(

@@ -36,14 +36,14 @@ test.each(programs)('%s: Node.js 12 can parse it', async (file) => {
 
 test.each(programs)('%s reports the required Node.js version before it does anything else', async (file, name) => {
   const { engines } = await manifestIn('.');
-  const older = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '18.20.8' } });";
+  const older = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '24.21.0' } });";
   const preloaded = `data:text/javascript,${encodeURIComponent(older)}`;
   const { stdout, stderr, exitCode } = await execa(process.execPath, ['--import', preloaded, join(root, file), '--version'], {
     reject: false,
   });
   expect({ stdout, stderr, exitCode }).toEqual({
     stdout: '',
-    stderr: `Node.js 18.20.8 is too old: ${name} needs ${engines.node.replace('>=', '')} or newer`,
+    stderr: `Node.js 24.21.0 is too old: ${name} needs ${engines.node.replace('>=', '')} or newer`,
     exitCode: 70,
   });
 });

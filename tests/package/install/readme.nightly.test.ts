@@ -78,15 +78,11 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
   }
 
   async function installWithPnpm(): Promise<void> {
-    const isNode20 = (await user.succeed('node --version', project)).startsWith('v20.');
     const settings = shown('docs/reference/compatibility.md', '# pnpm-workspace.yaml');
     await write('package.json', '{ "type": "module" }');
-    await write('pnpm-workspace.yaml', isNode20 ? settings.replace('{', '{ msw: false,') : settings);
+    await write('pnpm-workspace.yaml', settings);
     await user.own(project);
-    const add = shown('docs/reference/compatibility.md', 'pnpm add').replace(
-      'vitest',
-      isNode20 ? 'vitest@4 msw@2 openai@6' : 'vitest msw openai',
-    );
+    const add = shown('docs/reference/compatibility.md', 'pnpm add').replace('vitest', 'vitest msw openai');
     await user.succeed(`npm install --global pnpm@latest\n${add}pnpm peers check`, project);
   }
 
@@ -131,7 +127,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
   });
 
   test("the fake node's examples type-check, and print what they show", async () => {
-    const options = '--noEmit --strict --skipLibCheck --module nodenext --target es2023 --lib es2023,dom,esnext.disposable'.split(' ');
+    const options = '--noEmit --strict --skipLibCheck --module nodenext --target es2025 --lib es2025,dom,esnext.disposable'.split(' ');
     const tsc = [join(root, 'node_modules/typescript/bin/tsc'), ...options, 'src/port.test.ts', 'src/msw.test.ts'];
     expect(await execa(process.execPath, tsc, { cwd: project, reject: false })).toMatchObject({ stdout: '', exitCode: 0 });
     const code = shown(FAKE_README, '```js');

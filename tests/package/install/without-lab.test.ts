@@ -151,7 +151,7 @@ test('msw serves the fake node without a port', async () => {
     `import { mockAisbf } from 'aisbf-check/fake/msw';
 import { setupServer } from 'msw/node';
 const node = await mockAisbf({ url: 'http://127.0.0.1:9' });
-setupServer(...node.handlers).listen({ onUnhandledRequest: 'error' });
+setupServer(...node.handlers).listen({ onUnhandledFrame: 'error' });
 const response = await fetch('http://127.0.0.1:9/api/v1/chat/completions', {
   method: 'POST',
   headers: { Authorization: 'Bearer ' + node.globalToken, 'Content-Type': 'application/json' },

@@ -65,7 +65,7 @@ export async function rawPlace(answer: (socket: Socket, request: Request) => voi
   const server = createServer((socket) => {
     // The tests look only at how the client reacts.
     socket.on('error', () => socket.destroy());
-    socket.once('data', (head) => {
+    socket.once('data', (head: Buffer) => {
       const [method = '', path = ''] = head.toString('latin1').split(' ', 2);
       if (good !== undefined && method !== 'POST') handOn(socket, head, good);
       else answer(socket, { method, path });

@@ -26,7 +26,7 @@ export async function fullServer(): Promise<{ readonly port: number } & AsyncDis
   const [line]: unknown[] = await once(child.stdout, 'data');
   const port = Number(String(line));
   const fillers: Socket[] = [];
-  for (let connected = true; connected; ) {
+  for (let connected = true; connected;) {
     const filler = connect(port, '127.0.0.1');
     filler.on('error', () => undefined);
     fillers.push(filler);

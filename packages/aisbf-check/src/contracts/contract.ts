@@ -70,15 +70,7 @@ export interface ChatMeaning {
 }
 
 export type EndpointId =
-  | 'root'
-  | 'health'
-  | 'version'
-  | 'models'
-  | 'models-v1'
-  | 'models-global'
-  | 'providers'
-  | 'rotations'
-  | 'autoselects';
+  'root' | 'health' | 'version' | 'models' | 'models-v1' | 'models-global' | 'providers' | 'rotations' | 'autoselects';
 
 /** A read-only endpoint of a node. */
 export interface Endpoint {

@@ -39,7 +39,6 @@ test.each([
 test.each([
   ['no role', chunk({ content: 'hi' }) + FINISH, 'role'],
   ['no finish reason', TEXT + DONE, 'finish_reason'],
-  ['an unterminated last event', TEXT + FINISH.trimEnd(), 'finish_reason'],
   ['no empty lines', `${WHOLE.replaceAll('\n\n', '\n')}\n`, 'JSON'],
   ['an empty event', `data:\n\n${WHOLE}`, 'JSON'],
   ['no index of the choice', WHOLE.replaceAll('"index":0,', ''), 'choices.0.index'],
@@ -50,4 +49,8 @@ test.each([
 ])('a stream with %s is rejected, because the openai package cannot assemble it', async (_, body, reason) => {
   expect(await isAssembledBySdk(body)).toBe(false);
   expect(whyNotAssembled(body)).toContain(reason);
+});
+
+test('an unterminated last event does not count, because the standard and version 6 of the openai package drop it', () => {
+  expect(whyNotAssembled(TEXT + FINISH.trimEnd())).toContain('finish_reason');
 });

@@ -6,8 +6,7 @@ import { notSentPlaceholder } from './not-sent.js';
 
 /** The outcome of replaying one check. `missing` is the number of its requests that the record lacks. */
 export type Replayed<T> =
-  | { readonly kind: 'value'; readonly value: T; readonly missing: number }
-  | { readonly kind: 'threw'; readonly error: unknown };
+  { readonly kind: 'value'; readonly value: T; readonly missing: number } | { readonly kind: 'threw'; readonly error: unknown };
 
 class ResponsesSoFar implements Responses {
   readonly #byKey = new Map<string, Observation>();

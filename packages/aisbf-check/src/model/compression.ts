@@ -1,7 +1,7 @@
 import type { HttpResponse, Observation } from './observation.js';
 import type { HttpRequest } from './probe-request.js';
 
-/** The `openai` packages and browsers accept these. Browsers also accept zstd, which Node 20 cannot decode. */
+/** The `openai` packages and browsers accept these. Only browsers also accept zstd. */
 const CLIENT_ENCODINGS = 'gzip, deflate, br';
 
 /** Chats and specs stand for applications. Other probes get plain bodies, because checks measure their size and use them as controls. */

@@ -5,10 +5,7 @@ import type { Layer, Severity } from './test-case.js';
 
 /** The typical symptom of a broken cluster that a finding belongs to. */
 export type Symptom =
-  | 'every-other-request-fails'
-  | 'change-not-visible'
-  | 'stale-or-cross-environment-cache'
-  | 'token-works-here-not-there';
+  'every-other-request-fails' | 'change-not-visible' | 'stale-or-cross-environment-cache' | 'token-works-here-not-there';
 /** The area in which a finding must be fixed. `harness` is the set-up of aisbf-check itself. */
 export type Fix = 'infrastructure' | 'route-policy' | 'credentials' | 'harness';
 /**
@@ -20,17 +17,7 @@ export type Fix = 'infrastructure' | 'route-policy' | 'credentials' | 'harness';
  * - `everything`: the cluster as a whole.
  */
 export type FactorName =
-  | 'node'
-  | 'identity'
-  | 'route'
-  | 'provider'
-  | 'entry'
-  | 'vantage'
-  | 'environment'
-  | 'store'
-  | 'setting'
-  | 'spec'
-  | 'everything';
+  'node' | 'identity' | 'route' | 'provider' | 'entry' | 'vantage' | 'environment' | 'store' | 'setting' | 'spec' | 'everything';
 /**
  * How clearly the failures point to the suspects.
  * - `attributed`: only these suspects fit.

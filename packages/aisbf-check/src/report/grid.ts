@@ -38,7 +38,7 @@ const sliceColumns = ({ columns, rows }: Grid, start: number, end?: number): Gri
 /** Renders the result of every check on every node. If the columns do not fit in `width`, they are split over several tables. */
 export function renderGrid(view: RunView, style: Style, width: number, document?: Document): string {
   const tables: string[] = [];
-  for (let remaining = gridOf(view, document); remaining.columns.length > 0; ) {
+  for (let remaining = gridOf(view, document); remaining.columns.length > 0;) {
     const count = fittingColumns(remaining, width);
     tables.push(renderTable(sliceColumns(remaining, 0, count), style));
     remaining = sliceColumns(remaining, count);

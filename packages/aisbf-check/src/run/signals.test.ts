@@ -12,7 +12,7 @@ function listen() {
   const handlers = { onFirst: vi.fn(), onForce: vi.fn() };
   const listening = listenForSignals(handlers);
   const listener = process.listeners('SIGINT').at(-1);
-  const send = (signal: NodeJS.Signals): void => listener?.(signal);
+  const send = (signal: NodeJS.Signals): void => listener && Reflect.apply(listener, process, [signal]);
   const isListening = (): boolean => process.listeners('SIGINT').some((other) => other === listener);
   return { ...handlers, send, isListening, [Symbol.dispose]: () => listening[Symbol.dispose]() };
 }

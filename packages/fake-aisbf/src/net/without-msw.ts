@@ -11,31 +11,30 @@ const isExempt = (): boolean => exempt.getStore() === true;
 const adapted = new WeakSet<object>();
 
 /** msw 2 replaces `http.request`. A named import keeps the real function, but libraries such as the Docker client use none. */
-function adaptMsw2(): boolean {
-  if (http.request === realRequest) return false;
+function adaptMsw2(): void {
+  if (http.request === realRequest) return;
   if (!adapted.has(http.request)) {
     http.request = new Proxy(http.request, { apply: (mock, self, args) => Reflect.apply(isExempt() ? realRequest : mock, self, args) });
     adapted.add(http.request);
   }
-  return true;
 }
 
 /** msw 3 asks this internal object about each new socket. tests/package/install/readme.nightly.test.ts tries its newest release. */
-function adaptMsw3(): boolean {
+function adaptMsw3(): void {
   const context: unknown = Reflect.get(globalThis, '__MSW_INTERNAL_CONNECTION_CONTEXT');
-  if (typeof context !== 'object' || context === null || !('consume' in context) || typeof context.consume !== 'function') return false;
+  if (typeof context !== 'object' || context === null || !('consume' in context) || typeof context.consume !== 'function') return;
   if (!adapted.has(context)) {
     const consume = context.consume.bind(context);
     context.consume = (): unknown => consume() || isExempt();
     adapted.add(context);
   }
-  return true;
 }
 
 /** Runs `work` so that msw sees none of the connections that it opens, now or later. It must not call a user's code. */
 export function withoutMsw<T>(work: () => T): T {
-  // Before Node.js 24, a storage slows down every promise of the process, so it is used only beside msw.
-  return [adaptMsw2(), adaptMsw3()].includes(true) ? exempt.run(true, work) : work();
+  adaptMsw2();
+  adaptMsw3();
+  return exempt.run(true, work);
 }
 
 /** Opens a TCP connection that msw does not see. */

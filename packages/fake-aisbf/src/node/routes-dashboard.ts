@@ -100,7 +100,7 @@ async function enableProvider(node: FakeNode, id: string, session: SessionData |
 /** Real AISBF logs every dashboard request, and hides a failure to do so. The fake logs only the page that shows its database. */
 async function logVisit(node: FakeNode, { req }: NodeContext): Promise<void> {
   try {
-    await node.database.recordVisit({ method: req.method, path: req.path, query: req.query() });
+    await node.database.recordVisit({ method: req.method, path: req.path, query: Object.fromEntries(new URL(req.url).searchParams) });
   } catch (error) {
     node.log(`Failed to record dashboard visit event: ${error instanceof Error ? error.message : String(error)}`);
   }

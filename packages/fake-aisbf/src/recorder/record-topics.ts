@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import process from 'node:process';
-import { execaCommand } from 'execa';
+import { execa } from 'execa';
 import type { HostNames } from './normalise.js';
 import { recordResponseTo } from './record-response.js';
 import type { Recording, Topic } from './recording.js';
@@ -45,7 +45,7 @@ export async function recordTopics(options: RecordOptions): Promise<void> {
   }
   await mkdir(options.out, { recursive: true });
   for (const topic of chosen) {
-    if (options.fresh) await execaCommand(options.fresh, { shell: true, stdin: 'ignore' });
+    if (options.fresh) await execa(options.fresh, { shell: true, stdin: 'ignore' });
     const recordings = await record(topic, options, hosts);
     await writeFile(join(options.out, `${topic.name}.json`), `${JSON.stringify(recordings, null, 2)}\n`);
     log(`${topic.name}: ${recordings.length} recorded`);

@@ -14,7 +14,7 @@ const interruptRun = (): void => interruption.abort('SIGINT');
 const send = (message: ClusterMessage, done: () => void = () => undefined): void => void process.send?.(message, done);
 
 function disconnect(): void {
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
 }
 
 async function runJob(job: ClusterJob): Promise<ClusterJobResult> {

@@ -22,7 +22,7 @@ function* savedPages(journal: Buffer): Generator<{ readonly position: number; re
   const sectorSize = journal.readUInt32BE(HEADER.sectorSize);
   const pageSize = journal.readUInt32BE(HEADER.pageSize);
   const entrySize = INTEGER_BYTES + pageSize + INTEGER_BYTES;
-  for (let header = 0; hasHeaderAt(journal, header); ) {
+  for (let header = 0; hasHeaderAt(journal, header);) {
     const nonce = journal.readUInt32BE(header + HEADER.nonce);
     const end = header + sectorSize + journal.readUInt32BE(header + HEADER.pageCount) * entrySize;
     for (let entry = header + sectorSize; entry < end; entry += entrySize) {

@@ -25,7 +25,7 @@ function changeAndFlush(file: string, change?: (descriptor: number) => void): vo
 }
 
 function writeFrom(start: number, content: Buffer, descriptor: number): void {
-  for (let at = start; at < content.length; ) at += writeSync(descriptor, content, at, content.length - at, at);
+  for (let at = start; at < content.length;) at += writeSync(descriptor, content, at, content.length - at, at);
 }
 
 /** If the disk is too full for the longer content, this throws and leaves the file as it was. */

@@ -22,7 +22,7 @@ function wordAt(text: string, start: number): Span {
 /** Finds the `USER:PASSWORD` of curl commands. The user name is included, because many services take a token there. */
 export function findCurlCredentials(text: string): Span[] {
   const spans: Span[] = [];
-  for (let match = matchFrom(USER_OPTION, text, indexFrom(CURL, text, 0)); match !== null; ) {
+  for (let match = matchFrom(USER_OPTION, text, indexFrom(CURL, text, 0)); match !== null;) {
     const word = wordAt(text, match.index + match[0].length);
     // The password may have quotation marks of its own, as in `ops:'two words'`.
     const parts = text[word.end - 1] === ':' ? [word, wordAt(text, word.end)] : [word];

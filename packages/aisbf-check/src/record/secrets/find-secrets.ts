@@ -24,7 +24,7 @@ const findWebhookSecrets = (text: string): Span[] =>
 
 function findKnownKeys(text: string): Span[] {
   const spans: Span[] = [];
-  for (let match = matchFrom(KEY_PREFIX, text, 0); match !== null; ) {
+  for (let match = matchFrom(KEY_PREFIX, text, 0); match !== null;) {
     const start = match.index;
     const startsWord = matchFrom(START_OF_WORD, text, start) !== null;
     // A prefix inside a word, as in `task-`, is no key. The search then goes on at the next character.

@@ -51,7 +51,7 @@ function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: A
   return agent;
 }
 
-/** Creates HTTP agents that apply the proxy variables for each host. Node 20 and the AWS and OpenTelemetry SDKs do not read those variables. */
+/** Creates HTTP agents that apply the proxy variables for each host. By default, neither Node.js nor the AWS and OpenTelemetry SDKs read them. */
 export const proxyAgents = (
   env: Environment,
   options: AgentOptions = {},

@@ -47,7 +47,7 @@ export function retryAfterMs(headers: IncomingHttpHeaders, body: string): number
  * not count towards `MAX_ATTEMPTS`.
  */
 export async function withRetries<T>(send: () => Promise<T>, limit: TimeLimit): Promise<T> {
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     try {
       return await send();
     } catch (error) {

@@ -1,3 +1,4 @@
+import { maxBy } from 'es-toolkit';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 
 /** The order in which the scheduler prefers probes, from harmless to disruptive. Phases may overlap where constraints.ts allows it. */
@@ -35,7 +36,7 @@ function bracketPhase({ effect, setup, stimuli }: Extract<ProbeRequest, { kind: 
   const storePhase = effect === 'mutates' || setup.length > 0 ? PHASE.writes : PHASE.reads;
   const spendsTokens = effect === 'spends';
   const earliest = spendsTokens ? PHASE.directChats : storePhase;
-  return stimuli.map(httpPhase).reduce<Phase>((latest, phase) => (phase > latest ? phase : latest), earliest);
+  return maxBy([earliest, ...stimuli.map(httpPhase)], (phase) => phase) ?? earliest;
 }
 
 export function phaseOf(request: ProbeRequest): Phase {

@@ -36,7 +36,7 @@ export function isLocalFailure(thrown: unknown): boolean {
   return codesOf(thrown).some((code) => OUT_OF_RESOURCES.has(code) || code === TEMPORARY_DNS_FAILURE);
 }
 
-/** Node 20 to 24 use this code for every certificate defect that has no code of its own, such as SHA-1. Only the message names the defect. */
+/** Node.js uses this code for every certificate defect that has no code of its own, such as SHA-1. Only the message names the defect. */
 export const UNNAMED_CERTIFICATE_ERROR = 'UNSPECIFIED';
 
 const TLS_CODE_PREFIXES = [

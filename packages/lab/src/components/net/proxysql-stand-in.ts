@@ -43,7 +43,7 @@ function errorPacket(errorNumber: number, sqlState: string, message: string): Bu
 
 function onPackets(socket: Socket, handle: (packet: Buffer) => void): void {
   let unparsed = Buffer.alloc(0);
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     unparsed = Buffer.concat([unparsed, chunk]);
     while (unparsed.length >= HEADER_BYTES) {
       const packetLength = HEADER_BYTES + unparsed.readUIntLE(0, LENGTH_BYTES);

@@ -14,7 +14,7 @@ const PUBLIC_IMAGES: Readonly<Record<Exclude<ImageRole, 'aisbf'>, string>> = {
   valkey: 'valkey/valkey:8',
   nginx: 'nginx:stable',
   haproxy: 'haproxy:3.0',
-  node: 'node:22-slim',
+  node: 'node:26-slim',
 };
 
 /** Released nodes mount packages that were compiled for the host's Python, so their image must have the same version. */

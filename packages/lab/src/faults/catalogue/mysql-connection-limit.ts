@@ -32,7 +32,7 @@ const RETRY_DELAY_MS = 20;
 
 /** The sessions use the staging environment's account, so staging acts as the other client. */
 async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
-  for (let refused = 0; refused < REFUSALS_WHEN_FULL; ) {
+  for (let refused = 0; refused < REFUSALS_WHEN_FULL;) {
     try {
       await open('staging');
       refused = 0;

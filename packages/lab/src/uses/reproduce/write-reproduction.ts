@@ -92,7 +92,7 @@ function renderCompose(folder: string, project: string): string {
 #   docker compose down
 services:
   lab:
-    image: \${AISBF_CHECK_IMAGE_LAB:-node:22-bookworm}
+    image: \${AISBF_CHECK_IMAGE_LAB:-node:26-bookworm}
     init: true
     working_dir: /project
     volumes: [${literal(`${relative(folder, project) || '.'}:/project:ro`)}]

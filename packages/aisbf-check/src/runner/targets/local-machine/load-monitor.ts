@@ -1,5 +1,5 @@
 import { availableParallelism, loadavg } from 'node:os';
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { isLostConnection } from '../../../model/lost-connection.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { ObserverHealth } from '../../../model/observer-health.js';
@@ -33,8 +33,8 @@ const roundedShare = (part: number, whole: number): number => (whole <= 0 ? 0 : 
  * starved while it is ready to run but waits for a CPU. The "observer" is the machine that runs this tool.
  */
 export class LoadMonitor {
-  readonly #totalDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
-  readonly #sliceDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+  readonly #totalDelay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+  readonly #sliceDelay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #slices: Slice[] = [];
   readonly #startTimes = systemTimes();
   readonly #startCpuUsage = process.cpuUsage();
