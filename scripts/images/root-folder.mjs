@@ -46,6 +46,9 @@ function putLibraries(root, file) {
     // Under the name by which it is looked for.
     put(root, library);
     if (lstatSync(library).isSymbolicLink()) put(root, join(dirname(library), basename(readlinkSync(library))));
+    // The image lacks the ld.so.conf that names other folders, such as that of a newer GCC.
+    const link = join(root, 'usr/lib', basename(library));
+    if (!place(library).startsWith('/usr/lib') && !lstatSync(link, { throwIfNoEntry: false })) symlinkSync(library, link);
   }
 }
 
