@@ -137,7 +137,7 @@ describeDocker('a lab in containers', () => {
     });
     const { extras } = labContainers(lab).node(node.spec.id).docker;
     extras.env = { NODE_OPTIONS: '--no-such-option' };
-    await expect(node.restart()).rejects.toThrow('Failed to start aisbf-2');
+    await expect(node.restart()).rejects.toThrow(/Failed to start aisbf-2.*ended with code 9.*--no-such-option/s);
     expect(earlyExit).toHaveBeenCalledOnce();
     delete extras.env;
     await lab.reset();

@@ -5,8 +5,8 @@ import type { StartedTestContainer } from 'testcontainers';
 import { LabNotStarted } from '../../support/errors.js';
 import { runtimeClient } from './connect.js';
 import type { ContainerPlan } from './container-plan.js';
-import { readExitInfo } from './exit-info.js';
 import { dockerLabelsFor, dockerNameFor } from './labels.js';
+import { readLastLines } from './last-lines.js';
 import { LogTailBuffer } from './log-ring.js';
 import type { LabNetwork } from './networks.js';
 import { exposedAddresses, loopbackBindings } from './published-ports.js';
@@ -129,6 +129,14 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   }
 
   let createdId: string | undefined;
+  // Testcontainers would wait 30 s for the ports of a container that has exited, and then remove it with its log.
+  const earlyExit = Promise.withResolvers<never>();
+  const startEnded = new AbortController();
+  async function failAtExit(id: string): Promise<void> {
+    const { StatusCode } = await docker.getContainer(id).wait({ condition: 'next-exit', abortSignal: startEnded.signal });
+    earlyExit.reject(new Error(`it ended with code ${StatusCode}`));
+  }
+
   /** Testcontainers attaches only one network, so this subclass joins the others between the container's creation and its start. */
   class NetworkedContainer extends GenericContainer {
     protected override async beforeContainerCreated(): Promise<void> {
@@ -138,6 +146,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
 
     protected override async containerCreated(id: string): Promise<void> {
       createdId = id;
+      if (plan.ends !== true) failAtExit(id).catch(noop);
       for (const network of otherNetworks) await joinNetwork(id, network);
       await leaveUnplannedNetworks(id);
     }
@@ -175,16 +184,20 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   if (plan.memory !== undefined) builder.withResourcesQuota({ memory: plan.memory / MB_PER_GB });
 
   let started: StartedTestContainer;
+  const starting = withoutMsw(() => builder.start());
   try {
-    started = await withoutMsw(() => builder.start());
+    started = await Promise.race([starting, earlyExit.promise]);
   } catch (cause) {
-    if (cause instanceof LabNotStarted) throw cause;
-    const exitInfo = createdId === undefined ? undefined : await readExitInfo(docker, createdId);
-    // Testcontainers has removed the container, unless it exited before its ports were published. Its name would then block the next start.
+    const lastLines = createdId === undefined ? '' : await readLastLines(docker, createdId);
+    // This ends the wait of Testcontainers. Until then, the container's name may block the next start.
     if (createdId !== undefined) await docker.getContainer(createdId).remove({ force: true, v: true }).catch(noop);
-    const why = exitInfo?.ended ?? (cause instanceof Error ? cause.message : String(cause));
-    const lines = log.tail() || exitInfo?.lines || '(it wrote nothing)';
+    const refusal = [cause, await starting.catch((error: unknown) => error)].find((error) => error instanceof LabNotStarted);
+    if (refusal !== undefined) throw refusal;
+    const why = cause instanceof Error ? cause.message : String(cause);
+    const lines = lastLines || log.tail() || '(it wrote nothing)';
     throw new Error(`Failed to start ${plan.part} (${plan.image}): ${why}. Please look at its last lines:\n${lines}`, { cause });
+  } finally {
+    startEnded.abort();
   }
   const id = started.getId();
   const container = docker.getContainer(id);

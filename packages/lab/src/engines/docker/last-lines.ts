@@ -4,16 +4,12 @@ const LAST_LINES = 20;
 const FRAME_HEADER_BYTES = 8;
 const FRAME_LENGTH_OFFSET = 4;
 
-/** Reads the exit reason and last log lines of a container that failed before its log was followed. Returns undefined if it is gone. */
-export async function readExitInfo(docker: Docker, id: string): Promise<{ readonly ended?: string; readonly lines: string } | undefined> {
-  try {
-    const container = docker.getContainer(id);
-    const [{ State }, log] = await Promise.all([container.inspect(), container.logs({ stdout: true, stderr: true, tail: LAST_LINES })]);
-    return { ...(State.Status === 'exited' ? { ended: `it ended with code ${State.ExitCode}` } : {}), lines: decodeLog(log) };
-  } catch {
-    return undefined;
-  }
-}
+/** Reads the last log lines of a container that failed before its log was followed. Returns none if it is gone. */
+export const readLastLines = (docker: Docker, id: string): Promise<string> =>
+  docker
+    .getContainer(id)
+    .logs({ stdout: true, stderr: true, tail: LAST_LINES })
+    .then(decodeLog, () => '');
 
 /** Docker sends a log in frames, each with a header that holds the stream type and the payload's length. */
 function decodeLog(log: Buffer): string {
