@@ -294,6 +294,8 @@ describe('a mail server', () => {
     [`me:secret@${ELSEWHERE}`, '', false],
     [`me:secret@${ELSEWHERE}`, '?ignoreTLS=true', false],
     [ELSEWHERE, '?secure=true', false],
+    [ELSEWHERE, '?requireTLS=true', false],
+    [`me:secret@${ELSEWHERE}`, '?requireTLS=', false],
     [`me:secret@${ELSEWHERE}`, '?requireTLS=false', true],
     ['me:secret@127.0.0.1', '', true],
     [ELSEWHERE, '', true],
