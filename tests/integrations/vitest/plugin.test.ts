@@ -132,10 +132,10 @@ test.each([
   const colours = { toJSON: () => (countRuns() > 1 ? GOOD : BAD).pages['/colours'] };
   const nodes = await startNodes(GOOD, GOOD, { pages: { '/colours': colours } });
   const project = await projectWith(nodes, { 'specs/colours.yaml': COLOURS, ...files });
-  const { stdout, stderr, exitCode } = await project.vitest('run', '--retry=2', '--reporter=junit');
+  const { stderr, exitCode } = await project.vitest('run', '--retry=2', '--reporter=junit', '--outputFile=junit.xml');
   expect(countRuns()).toBe(2);
   expect(stderr).not.toContain('Full report');
-  expect(stdout).toMatch(/on n3"[^>]*>\s*<properties>\s*<property name="flaky" value="passed on retry 1"/);
+  expect(await project.read('junit.xml')).toMatch(/on n3"[^>]*>\s*<properties>\s*<property name="flaky" value="passed on retry 1"/);
   expect(exitCode).toBe(0);
 });
 

@@ -59,14 +59,16 @@ test('two parallel files share one run, list its finding first, and give Allure 
       join(folder, `${name}.test.mjs`),
       `import { clusterTests } from 'aisbf-check/vitest';\nawait clusterTests({ ${options} });`,
     );
-  const args = ['run', '--maxWorkers=2', '--reporter=json', '--reporter=allure-vitest/reporter'];
-  const { stdout } = await execa(process.execPath, [join(root, 'node_modules/vitest/vitest.mjs'), ...args], {
+  const args = ['run', '--maxWorkers=2', '--reporter=json', '--outputFile=tests.json', '--reporter=allure-vitest/reporter'];
+  await execa(process.execPath, [join(root, 'node_modules/vitest/vitest.mjs'), ...args], {
     cwd: folder,
     env: { PATH: process.env['PATH'] ?? '', HOME: folder, TINY_TOKEN },
     extendEnv: false,
     reject: false,
   });
-  const [first, second] = vitestResults.parse(JSON.parse(stdout)).testResults.map(({ assertionResults }) => assertionResults[0]);
+  const [first, second] = vitestResults
+    .parse(JSON.parse(await readFile(join(folder, 'tests.json'), 'utf8')))
+    .testResults.map(({ assertionResults }) => assertionResults[0]);
   expect(first).toEqual({ title: expect.stringMatching(/^finding: .*n3/), status: 'failed' });
   expect(second).toEqual(first);
   expect((await readRecord(join(folder, 'run.ndjson'))).ended?.spent.requests).toBe(countRequests());

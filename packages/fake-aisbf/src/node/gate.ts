@@ -8,10 +8,8 @@ export class SimulatedEventLoopBlock {
 
   async hold<T>(work: () => Promise<T>): Promise<T> {
     const previousHolder = this.held;
-    let release = (): void => {};
-    this.held = new Promise((resolve) => {
-      release = resolve;
-    });
+    const { promise, resolve: release } = Promise.withResolvers<void>();
+    this.held = promise;
     await previousHolder;
     try {
       return await work();
