@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createSecureServer } from 'node:http2';
 import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Tls } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { tlsRequest } from '../../packages/aisbf-check/src/engine/probes/tls.js';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
@@ -75,6 +76,19 @@ describe('TLS is verified', () => {
     const before = good.seen.length;
     expect(await send(good.url, tls())).toMatchObject({ kind: 'unanswered', class: 'tls' });
     expect(good.seen).toHaveLength(before);
+  });
+
+  it('a server that prefers HTTP/2 gets HTTP/1.1, because a run counts and times its connections', async () => {
+    const pems = certificateFor('127.0.0.1', 1);
+    const ca = join(folder, 'http2.pem');
+    await writeFile(ca, pems.cert);
+    const server = createSecureServer({ ...pems, allowHTTP1: true }, ({ httpVersion }, response) =>
+      response.writeHead(httpVersion === '1.1' ? 200 : 505).end(),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const { port } = Object(server.address());
+    expect(await send(`https://127.0.0.1:${port}`, { ca })).toMatchObject({ kind: 'answered', answer: { status: 200 } });
   });
 
   it('an expired certificate is a TLS error', async () => {

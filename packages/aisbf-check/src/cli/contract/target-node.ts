@@ -66,8 +66,8 @@ async function readCaFile(path: string, cwd: string): Promise<string> {
 function dispatcherTo(address: string, tlsOptions: { readonly ca?: string }, proxyOption: string | undefined, env: Io['env']): Agent {
   const isDirect = proxyOption === undefined || proxyOption === NO_PROXY_AT_ALL;
   const server = isDirect ? undefined : proxyFor(address, saidProxy(proxyOption, env));
-  if (server === undefined) return new Agent({ connect: tlsOptions });
-  const direct = buildConnector(tlsOptions);
+  const direct = buildConnector({ ...tlsOptions, allowH2: false });
+  if (server === undefined) return new Agent({ connect: direct });
   return new Agent({ connect: throughTunnel(server, new URL(address), { limits: TUNNEL_LIMITS, lookup }, direct) });
 }
 

@@ -41,7 +41,8 @@ export async function connectorTo(target: HttpTarget, limits: Limits, lookup: Lo
   const { route, tls } = target;
   // A forwarding proxy receives the requests itself. Any other proxy only opens a tunnel to the target.
   if (route?.kind === 'forward') return proxyConnector(route.proxy, target.origin, { limits, lookup });
-  const direct = buildConnector({ timeout: limits.connectTimeoutMs, lookup, ...(tls ? await tlsOptions(tls) : {}) });
+  // HTTP/2 would put all requests on one connection, and a run must tell new connections from reused ones.
+  const direct = buildConnector({ allowH2: false, timeout: limits.connectTimeoutMs, lookup, ...(tls ? await tlsOptions(tls) : {}) });
   const connector = failingAllRequests(route === undefined ? direct : throughTunnel(route.proxy, target.url, { limits, lookup }, direct));
   const serverName = tls?.serverName;
   // A server name from the cluster file wins over the name that undici takes from the Host header.

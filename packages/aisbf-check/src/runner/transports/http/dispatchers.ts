@@ -57,6 +57,7 @@ export class Dispatchers {
     return new Pool(origin, {
       connections,
       ...omitUndefined({ localAddress }),
+      allowH2: false,
       pipelining: 1,
       maxHeaderSize: MAX_HEADER_BYTES,
       // Each request has its own timer for the headers.

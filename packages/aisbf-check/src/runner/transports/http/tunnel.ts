@@ -19,7 +19,7 @@ export function proxyConnector(
   target: string,
   { limits, lookup }: Pick<TunnelOptions, 'limits' | 'lookup'>,
 ): buildConnector.connector {
-  const connector = buildConnector({ timeout: limits.connectTimeoutMs, lookup });
+  const connector = buildConnector({ allowH2: false, timeout: limits.connectTimeoutMs, lookup });
   const proxyHostWithoutIpv6Brackets = new URL(proxy.url).hostname.replace(/^\[(.*)\]$/, '$1');
   // An https proxy has a certificate for its own name, not for the name in the Host header. For an IP address no name is sent.
   const servername = sentServerName(proxyHostWithoutIpv6Brackets) ?? '';
