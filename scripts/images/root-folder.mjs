@@ -1,7 +1,7 @@
 // A root file system of programs that are installed here and the libraries they are linked with.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, normalize } from 'node:path';
 
 const FOLDERS = [...new Set([...(process.env.PATH ?? '').split(':'), '/usr/sbin', '/usr/bin', '/sbin', '/bin'])];
 
@@ -48,7 +48,7 @@ function putLibraries(root, file) {
     if (lstatSync(library).isSymbolicLink()) put(root, join(dirname(library), basename(readlinkSync(library))));
     // The image lacks the ld.so.conf that names other folders, such as that of a newer GCC.
     const link = join(root, 'usr/lib', basename(library));
-    if (!place(library).startsWith('/usr/lib') && !lstatSync(link, { throwIfNoEntry: false })) symlinkSync(library, link);
+    if (!place(library).startsWith('/usr/lib') && !lstatSync(link, { throwIfNoEntry: false })) symlinkSync(normalize(library), link);
   }
 }
 
