@@ -2,7 +2,7 @@
 // linked with. Packages and release are not in it: the lab mounts them from where `npm run setup -- --real` put them.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 const TELL = 'import json, os, sys, sysconfig; print(json.dumps([os.path.realpath(sys.executable), sysconfig.get_path("stdlib")]))';
 /** Not needed to run anything: its own tests, and packages of this machine's. */
@@ -20,12 +20,18 @@ export function pythonRole(environment) {
   const [program, stdlib] = JSON.parse(execFileSync(join(environment, 'bin', 'python'), ['-c', TELL], { encoding: 'utf8' }));
   const version = basename(stdlib);
   const parts = readdirSync(stdlib).filter((name) => !LEFT_OUT.includes(name));
+  // A Python from pyenv or conda may bring its own OpenSSL, which its modules find by a relative path.
+  const ownLibraries = readdirSync(dirname(stdlib)).filter((name) => /\.so\.\d+$/.test(name));
   return {
     role: 'aisbf',
     programs: [],
     version: [program, ['--version'], /Python (\d+\.\d+\.\d+)/],
     // Python looks for its library beside the folder of its program, wherever that is.
-    files: [[program, '/usr/local/bin/python3'], ...parts.map((name) => [join(stdlib, name), `/usr/local/lib/${version}/${name}`])],
+    files: [
+      [program, '/usr/local/bin/python3'],
+      ...parts.map((name) => [join(stdlib, name), `/usr/local/lib/${version}/${name}`]),
+      ...ownLibraries.map((name) => [join(dirname(stdlib), name), `/usr/local/lib/${name}`]),
+    ],
     linked: [program, ...sharedObjects(stdlib), ...sharedObjects(join(environment, 'lib'))],
     folders: [],
     changes: ['ENV PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin', 'CMD ["python3"]'],
