@@ -91,6 +91,18 @@ describe('TLS is verified', () => {
     expect(await send(`https://127.0.0.1:${port}`, { ca })).toMatchObject({ kind: 'answered', answer: { status: 200 } });
   });
 
+  it('an IP address as the declared name must be in the certificate', async () => {
+    const pems = certificateFor('127.0.0.1', 1);
+    const ca = join(folder, 'address.pem');
+    await writeFile(ca, pems.cert);
+    const server = createServer(pems, (_, response) => response.end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const { port } = Object(server.address());
+    expect(await send(`https://localhost:${port}`, { ca, serverName: '127.0.0.1' })).toMatchObject({ answer: { status: 200 } });
+    expect(await send(`https://127.0.0.1:${port}`, { ca, serverName: '127.0.0.2' })).toMatchObject({ class: 'tls' });
+  });
+
   it('an expired certificate is a TLS error', async () => {
     expect(await send(expired.url, { ca: expired.ca, serverName: NAME })).toMatchObject({ kind: 'unanswered', class: 'tls' });
     expect(expired.seen).toEqual([]);

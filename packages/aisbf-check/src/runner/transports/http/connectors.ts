@@ -1,8 +1,10 @@
 import type { LookupFunction } from 'node:net';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { buildConnector } from 'undici';
 import type { Limits, ProxyServer } from '../../../cluster-file/cluster.js';
 import { codesOf } from '../error-codes.js';
 import type { HttpTarget } from './http-target.js';
+import { sentServerName } from './server-name.js';
 import { tlsOptions } from './tls-options.js';
 import { openTunnel, proxyConnector, type TunnelOptions } from './tunnel.js';
 
@@ -41,10 +43,22 @@ export async function connectorTo(target: HttpTarget, limits: Limits, lookup: Lo
   const { route, tls } = target;
   // A forwarding proxy receives the requests itself. Any other proxy only opens a tunnel to the target.
   if (route?.kind === 'forward') return proxyConnector(route.proxy, target.origin, { limits, lookup });
-  // HTTP/2 would put all requests on one connection, and a run must tell new connections from reused ones.
-  const direct = buildConnector({ allowH2: false, timeout: limits.connectTimeoutMs, lookup, ...(tls ? await tlsOptions(tls) : {}) });
-  const connector = failingAllRequests(route === undefined ? direct : throughTunnel(route.proxy, target.url, { limits, lookup }, direct));
   const serverName = tls?.serverName;
+  // An IP address must not be sent as the server name (SNI), but the certificate must still match it.
+  const identityCheck = serverName && {
+    checkServerIdentity: (_: string, certificate: PeerCertificate) => checkServerIdentity(serverName, certificate),
+  };
+  // HTTP/2 would put all requests on one connection, and a run must tell new connections from reused ones.
+  const direct = buildConnector({
+    allowH2: false,
+    timeout: limits.connectTimeoutMs,
+    lookup,
+    ...(tls ? await tlsOptions(tls) : {}),
+    ...identityCheck,
+  });
+  const connector = failingAllRequests(route === undefined ? direct : throughTunnel(route.proxy, target.url, { limits, lookup }, direct));
   // A server name from the cluster file wins over the name that undici takes from the Host header.
-  return serverName === undefined ? connector : (options, callback) => connector({ ...options, servername: serverName }, callback);
+  return serverName === undefined
+    ? connector
+    : (options, callback) => connector({ ...options, servername: sentServerName(serverName) ?? '' }, callback);
 }
