@@ -80,6 +80,13 @@ test.each([
   expect(outcome).toMatchObject({ kind: 'answered', answer: { status: 200, body: 'hello', incomplete: true } });
 });
 
+test('a space after the Content-Length does not make a body incomplete', async () => {
+  await using server = await rawServer((socket) => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 5 \r\n\r\nhello'));
+  const outcome = await ask(server.url);
+  expect(outcome).toMatchObject({ kind: 'answered', answer: { status: 200, body: 'hello' } });
+  expect(outcome).not.toHaveProperty('answer.incomplete');
+});
+
 test('a compressed body that is too long unpacked is too-large', async () => {
   const packed = gzipSync(Buffer.alloc(10 * 1024 * 1024));
   await using server = await httpServer((_request, response) => response.setHeader('content-encoding', 'gzip').end(packed));

@@ -165,7 +165,8 @@ export class Transfer implements Dispatcher.DispatchHandler {
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
     this.#cancelHeadersTimer();
     const hasEndedEarly = this.#head !== undefined && EARLY_END_ERRORS.has(classifyHttpError(error).class);
-    if (hasEndedEarly) this.#finish('broken-off');
+    // undici 8 misreads a Content-Length that ends with a space, and then reports a whole body as cut off.
+    if (hasEndedEarly) this.#finish(this.#body.bytes === Number(this.#head?.headers['content-length']) ? 'whole' : 'broken-off');
     else this.#reject(error);
   }
 
