@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildOnce, hasDevPackages } from './build-once.mjs';
@@ -30,7 +30,16 @@ export function rerunWithNewNode() {
   talk(
     `setup: Node ${process.versions.node} is too old, so this command uses the npm package ${build}. Other commands need Node ${NODE_MAJOR} installed.`,
   );
-  return spawnNpm(['exec', '--yes', `--package=${build}`, '--', 'node', ...process.argv.slice(1)], { stdio: 'inherit' }).status ?? 1;
+  // The script does not run inside `npm exec`, whose options would reach each `npx` that it starts.
+  const fetched = spawnNpm(['exec', '--yes', `--package=${build}`, '--', 'node', '--print', 'process.execPath'], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 2],
+  });
+  const node = fetched.stdout.trim();
+  if (fetched.status !== 0 || node === process.execPath)
+    throw new SetupError(`Failed to fetch ${build}: see above. Please install Node ${NODE_MAJOR}.`);
+  const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` };
+  return spawnSync(node, process.argv.slice(1), { env, stdio: 'inherit' }).status ?? 1;
 }
 
 /** The demo and the tests start labs, so on Windows they install nothing. */
