@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
+import { setFlagsFromString } from 'node:v8';
 
+// Collecting garbage earlier saves a large run a quarter of its memory. A later V8 may not know this flag, and would print an error.
+if (process.versions.node.startsWith('26.')) setFlagsFromString('--heap-growing-percent=60');
 // Compiling the code takes a quarter of every start, so the result is kept in the folder of temporary files.
 enableCompileCache();
 
