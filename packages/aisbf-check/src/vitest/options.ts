@@ -14,7 +14,7 @@ export interface ClusterTestsOptions extends Omit<RunChecksOptions, 'cwd'> {
   readonly onRerun?: OnRerun | undefined;
 }
 
-/** A check that is passed as an object and not by name. It may have the current form or the deprecated one. */
+/** A check that is passed as an object and not by name. */
 export type CheckObject = NonNullable<RunChecksOptions['checks']>[number];
 
 /** All options of `clusterTests`. `Own` is the union of the ids of your custom checks in the `checks` folder. */

@@ -13,6 +13,8 @@ export type SessionRunOptions = Omit<FollowOptions, 'cluster'> & {
   readonly cancellation?: AbortSignal | undefined;
 };
 
+export const OF_VITEST = { requiresSpends: true, sharesMembers: true } as const;
+
 /**
  * Runs checks within a session, which is one Vitest process. The run cleans up after a signal, and avoids providers that failed earlier in the session.
  * @param folder the folder that all workers of this Vitest process share

@@ -47,7 +47,11 @@ export class StoredRun {
 
   /** Reads the stored run, if there is one. It excludes the requests that tests sent later, so that every file gets the same diagnosis. */
   async read(): Promise<RunRecord | undefined> {
-    return existsSync(this.#recordPath) ? readRecord(this.#recordPath) : undefined;
+    return existsSync(this.#recordPath) ? this.readSaved() : undefined;
+  }
+
+  readSaved(): Promise<RunRecord> {
+    return readRecord(this.#recordPath);
   }
 
   saveRecord(events: readonly RunEvent[]): void {

@@ -7,6 +7,7 @@ import { type CheckObject, SUITE_OPTION_RULES, type SuiteOptions, sharesRun } fr
 import { validateOptions } from './validate-options.js';
 
 export interface SuitePlan {
+  readonly options: SuiteOptions<string>;
   readonly subject: Subject;
   readonly runOptions: RunChecksOptions;
   readonly filters: Selection;
@@ -48,5 +49,5 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   const runOptions = { ...probeOptions, ...subject };
   const checkFilter = selectedChecks === undefined ? {} : { check: selectedChecks.map(({ id }) => id) };
   const filters = { ...selectionOf(baseOptions), ...checkFilter };
-  return { subject, runOptions, filters, isShared };
+  return { options, subject, runOptions, filters, isShared };
 }

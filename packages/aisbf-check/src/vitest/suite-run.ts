@@ -3,9 +3,10 @@ import type { RunEvent, RunRecord } from '../record/events.js';
 import { assess } from '../run/assess.js';
 import { type RunChecksResult, selectionOf } from '../run/run-checks.js';
 import { secretsOf } from '../runner/transports/tokens.js';
+import { needsChildProcess, probeInChildProcess } from './child-run.js';
 import { errorOf } from './end-test.js';
 import type { OnRerun } from './options.js';
-import { followUpOptions, runInSession, type SessionRunOptions } from './session-run.js';
+import { followUpOptions, OF_VITEST, runInSession, type SessionRunOptions } from './session-run.js';
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
 
@@ -52,23 +53,25 @@ async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say 
   return record;
 }
 
-async function probeAndStore(
-  { subject, runOptions }: SuitePlan,
-  stored: StoredRun,
-  { folder, cancellation }: Call,
-): Promise<RunChecksResult> {
+async function probeHere({ subject, runOptions }: SuitePlan, { folder, cancellation }: Call) {
   const events: RunEvent[] = [];
   const onEvent = (event: RunEvent): void => {
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  const ofVitest = { requiresSpends: true, sharesMembers: true } as const;
-  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, ...ofVitest });
+  return { events, result: await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, ...OF_VITEST }) };
+}
+
+async function probeAndStore(plan: SuitePlan, stored: StoredRun, call: Call): Promise<RunChecksResult> {
+  const { folder, cancellation } = call;
+  const { events, result } = needsChildProcess(plan)
+    ? { events: await probeInChildProcess(plan, folder, cancellation), result: undefined }
+    : await probeHere(plan, call);
   // A cancelled run is not stored, so that no other file and no re-run judges it.
   if (cancellation.aborted)
     throw errorOf({ state: 'broken', message: 'Failed to test the cluster: the run was cancelled. Please run it again.' });
   stored.saveRecord(events);
-  return result;
+  return result ?? assessStoredRecord(await stored.readSaved(), plan);
 }
 
 function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePlan): RunChecksResult {
