@@ -295,6 +295,8 @@ describe('a mail server', () => {
     [`me:secret@${ELSEWHERE}`, '?ignoreTLS=true', false],
     [ELSEWHERE, '?secure=true', false],
     [ELSEWHERE, '?requireTLS=true', false],
+    [ELSEWHERE, '?secureConnection=true', false],
+    [ELSEWHERE, '?ssl=true&secure=true', false],
     [`me:secret@${ELSEWHERE}`, '?requireTLS=', false],
     [`me:secret@${ELSEWHERE}`, '?requireTLS=false', true],
     ['me:secret@127.0.0.1', '', true],
