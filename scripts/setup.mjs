@@ -35,7 +35,7 @@ export function rerunWithNewNode() {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 2],
   });
-  const node = fetched.stdout.trim();
+  const node = fetched.stdout?.trim();
   if (fetched.status !== 0 || node === process.execPath)
     throw new SetupError(`Failed to fetch ${build}: see above. Please install Node ${NODE_MAJOR}.`);
   const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` };
