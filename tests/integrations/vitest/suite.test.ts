@@ -1,6 +1,9 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { execa } from 'execa';
 import { startFakeAisbf } from 'fake-aisbf';
 import { afterEach, beforeEach, expect, expectTypeOf, test } from 'vitest';
@@ -8,11 +11,13 @@ import { z } from 'zod';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
+import { needsChildProcess } from '../../../packages/aisbf-check/src/vitest/child-run.js';
 import type { SuiteOptions } from '../../../packages/aisbf-check/src/vitest/options.js';
 import { planSuite } from '../../../packages/aisbf-check/src/vitest/suite-plan.js';
 import { runForSuite } from '../../../packages/aisbf-check/src/vitest/suite-run.js';
 import { testNodes } from '../../../packages/aisbf-check/src/vitest/test-nodes.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { certificateFor } from '../../support/certificates.js';
 import { PLAIN_CONFIG } from './project.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -190,4 +195,29 @@ test('a request of a test is recorded after the run, and its options are checked
   const misspelt = { as: 'ops', header: {} };
   await expect(request('/', misspelt)).rejects.toThrow('there is no option header');
   await expect(request('/', { timeoutMs: -1 })).rejects.toThrow(/^Failed to send GET \/ to n1: timeoutMs: /);
+});
+
+test('a run with mutates trusts the authorities that the test file has set', async ({ onTestFinished }) => {
+  const pems = certificateFor('127.0.0.1', 1);
+  let requests = 0;
+  const server = createServer(pems, (_, response) => response.end(String(++requests)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const trusted = getCACertificates();
+  onTestFinished(() => {
+    setDefaultCACertificates(trusted);
+    server.close();
+  });
+  setDefaultCACertificates([pems.cert]);
+  await writeFile(join(folder, 'aisbf-check.yaml'), `nodes: ["https://127.0.0.1:${Object(server.address()).port}"]`);
+  await call('a.test.ts', { allow: ['mutates'], checks: ['node-health'], run: 'own' });
+  expect(requests).toBeGreaterThan(0);
+});
+
+test('only a run with mutates, JSON options and built-in checks gets a process of its own', async () => {
+  const needsOne = async (options: SuiteOptions<string>) =>
+    needsChildProcess(await planSuite({ cluster: join(folder, 'aisbf-check.yaml'), env: { TINY_TOKEN }, allow: ['mutates'], ...options }));
+  expect([await needsOne({}), await needsOne({ allow: ['spends'] }), await needsOne({ onEvent() {} })]).toEqual([true, false, false]);
+  await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
+  await cp(join(root, 'docs/examples/checks'), join(folder, 'checks'), { recursive: true });
+  expect(await needsOne({})).toBe(false);
 });

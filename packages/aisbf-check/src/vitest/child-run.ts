@@ -2,7 +2,9 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { getCACertificates } from 'node:tls';
 import { isJSONValue, noop } from 'es-toolkit';
+import { allChecks } from '../checks/registry.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { packageFolder } from '../model/package-info.js';
 import type { RunEvent } from '../record/events.js';
@@ -12,6 +14,8 @@ import type { SuitePlan } from './suite-plan.js';
 export interface ChildJob {
   readonly options: SuiteOptions<string>;
   readonly folder: string;
+  /** The test file or an option of Node.js may have changed which authorities the worker trusts. */
+  readonly authorities: readonly string[];
 }
 
 export type ChildMessage =
@@ -19,9 +23,11 @@ export type ChildMessage =
   | { readonly type: 'warning'; readonly text: string }
   | { readonly type: 'end'; readonly error: string | undefined };
 
-/** Callbacks, signals and the objects of checks or clusters cannot leave this process. */
+/** Only JSON can leave this process. A team's own check stays too, because a second copy of its module may have other values. */
 export const needsChildProcess = ({ subject, options }: SuitePlan): boolean =>
-  subject.cluster.allow.includes('mutates') && isJSONValue(omitUndefined({ ...options, env: undefined }));
+  subject.cluster.allow.includes('mutates') &&
+  subject.checks.every((check) => allChecks.includes(check)) &&
+  isJSONValue(omitUndefined({ ...options, env: undefined }));
 
 /** Returns the events of the run's record. */
 export async function probeInChildProcess(
@@ -37,7 +43,7 @@ export async function probeInChildProcess(
     else if (message.type === 'warning') runOptions.onWarning?.(message.text);
     else error = message.error;
   });
-  const job: ChildJob = { options: { ...options, env: options.env && { ...options.env } }, folder };
+  const job: ChildJob = { options: { ...options, env: options.env && { ...options.env } }, folder, authorities: getCACertificates() };
   child.send(job);
   const cancel = (): void => void child.send('cancel', noop);
   if (cancellation.aborted) cancel();

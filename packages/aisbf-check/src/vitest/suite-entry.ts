@@ -1,4 +1,5 @@
 // `probeInChildProcess` starts this module. It sends the events of one run to its parent, and cleans up if that parent is killed.
+import { setDefaultCACertificates } from 'node:tls';
 import { noop } from 'es-toolkit';
 import { messageOf } from '../model/is-error.js';
 import type { ChildJob, ChildMessage } from './child-run.js';
@@ -10,7 +11,8 @@ const cancel = (): void => cancellation.abort('Vitest has cancelled the run');
 // The callback swallows the error of a closed channel.
 const send = (message: ChildMessage, done: () => void = noop): void => void process.send?.(message, () => done());
 
-async function run({ options, folder }: ChildJob): Promise<void> {
+async function run({ options, folder, authorities }: ChildJob): Promise<void> {
+  setDefaultCACertificates(authorities);
   // The parent has printed the warnings about the cluster file.
   const { subject, runOptions } = await planSuite({ ...options, onWarning: noop });
   await runInSession(folder, {
