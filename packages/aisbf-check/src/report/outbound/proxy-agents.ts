@@ -1,7 +1,7 @@
 import { Agent as PlainAgent } from 'node:http';
 import { type AgentOptions, type RequestOptions, Agent as TlsAgent } from 'node:https';
 import { isIPv6, Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import { type Duplex, duplexPair } from 'node:stream';
 import type { ProxyServer } from '../../cluster-file/cluster.js';
 import { type Environment, environmentProxy, proxyFailure, proxyRefusal, requestToProxy } from './environment-proxy.js';
 import { causeOf } from './service-error.js';
@@ -25,6 +25,14 @@ function openTunnel(proxy: ProxyServer, host: string, signal: AbortSignal | unde
   });
 }
 
+/** Node.js drops a socket that has unread data before its request, even if that is the TLS handshake. It cannot look into a plain stream. */
+function asPlainStream(socket: Duplex): Duplex {
+  const [stream, otherEnd] = duplexPair();
+  socket.pipe(otherEnd).pipe(socket);
+  for (const part of [socket, otherEnd]) part.on('error', (error) => stream.destroy(error));
+  return stream.on('close', () => socket.destroy());
+}
+
 function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: AbortSignal | undefined): T {
   const connect = agent.createConnection.bind(agent);
   const isTls = agent instanceof TlsAgent;
@@ -34,8 +42,9 @@ function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: A
     const proxy = environmentProxy(`${isTls ? 'https' : 'http'}://${host}`, env);
     if (proxy === undefined) return connect(options, done);
     const addTlsIfNeeded = (socket: Duplex): Duplex => {
-      const overTunnel: RequestOptions & { readonly socket: Duplex } = { ...options, socket };
-      const connection = isTls ? connect(overTunnel) : socket;
+      if (!isTls) return socket;
+      const overTunnel: RequestOptions & { readonly socket: Duplex } = { ...options, socket: asPlainStream(socket) };
+      const connection = connect(overTunnel);
       if (!connection) throw proxyFailure(proxy, 'opened a tunnel that cannot be used');
       return connection;
     };
