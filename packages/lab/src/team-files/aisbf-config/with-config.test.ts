@@ -69,6 +69,17 @@ test('a fault changes only what it edits', async () => {
   });
 });
 
+test('a fault may edit a structuredClone of the setup', async () => {
+  const spec = load(folderWith({ rotations: rotation({ weight: 3 }) }));
+  const edit = (setup: NodeSetup) => {
+    const clone = structuredClone(setup);
+    Reflect.deleteProperty(clone.rotations, 'main');
+    return clone;
+  };
+  expect((await filesOfNode(spec, { edit })).rotations).toEqual({ rotations: {} });
+  expect((await filesOfNode(spec)).rotations).toEqual(rotation({ weight: 3 }));
+});
+
 test('keeps settings, and no key, address or path', () => {
   const extra = { kilo_config: { credentials_file: '/PRIVATE' }, headers: { 'x-auth': 'PRIVATE' }, rate_limit: '2' };
   const spec = load(
