@@ -1,5 +1,5 @@
 import { chatAnswer, takeChatSettings } from './chat-answer.js';
-import { type ProtocolName, protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
+import { type ProtocolName, protocolForDialect, replyInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
 import { GEMINI_CHAT_PATH, readGeminiCompletion } from './gemini.js';
 import { type Completion, firstModelOfferedInPrompt, readCompletion } from './prompt.js';
@@ -63,12 +63,13 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const settings = takeChatSettings(state, completion, answer);
   await ProviderState.delay(state, settings.delayMs ?? 0, request.signal);
   if (answer.errorStatus !== undefined) return statusResponse(state, answer.errorStatus, answer);
-  const protocol = protocolForDialect(dialect, protocolName, answer.calls);
+  const reply = replyInDialect(dialect, protocolName, answer, completion);
+  const protocol = protocolForDialect(dialect, protocolName, reply.calls);
   const content: CompletionContent = {
     provider: state.name,
     number: completionNumber,
     model,
-    text: textInDialect(dialect, answer.text),
+    text: reply.text,
     usage: usageInDialect(dialect, usageOf(state, settings)),
     finishReason: settings.finishReason,
   };

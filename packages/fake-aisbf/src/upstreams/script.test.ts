@@ -1,19 +1,29 @@
 import { attempt } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
+import type { Dialect } from './behaviour.js';
 import { createProviderFetchHandler } from './handlers.js';
 import { ProviderState } from './provider-state.js';
 import { parseScript, type ScriptRule } from './script.js';
 
-function post(script: readonly ScriptRule[], path: string, body: object, provider = 'alpha'): Promise<Response> {
+function post(
+  script: readonly ScriptRule[],
+  path: string,
+  body: object,
+  provider = 'alpha',
+  dialect: Dialect = 'plain',
+): Promise<Response> {
   const state = new ProviderState(provider);
+  state.dialect = dialect;
   state.script = script;
   return createProviderFetchHandler(state)(new Request(`http://provider.invalid${path}`, { method: 'POST', body: JSON.stringify(body) }));
 }
 
 const messageSchema = z.object({
   content: z.string().nullish(),
-  tool_calls: z.array(z.object({ function: z.object({ name: z.string().optional(), arguments: z.string() }) })).default([]),
+  tool_calls: z
+    .array(z.object({ id: z.string().optional(), function: z.object({ name: z.string().optional(), arguments: z.string() }) }))
+    .default([]),
 });
 const choiceSchema = z.object({ finish_reason: z.string().nullable(), message: messageSchema.optional(), delta: messageSchema.optional() });
 
@@ -27,6 +37,7 @@ function readAnswer(body: string) {
     finishReason: choices.at(-1)?.finish_reason,
     content: messages.map(({ content }) => content ?? '').join(''),
     tool: calls[0]?.name,
+    ids: messages.flatMap(({ tool_calls }) => tool_calls.flatMap(({ id }) => id ?? [])),
     arguments: calls.map((call) => call.arguments).join(''),
   };
 }
@@ -35,8 +46,8 @@ const asking = (content: string) => ({ model: 'm1', messages: [{ role: 'user', c
 const tools = ['refund', 'get_order'].map((name) => ({ type: 'function', function: { name, parameters: { type: 'object' } } }));
 
 describe.each(['plain', 'streamed'])('a %s chat', (form) => {
-  async function chat(script: readonly ScriptRule[], request: object, provider?: string) {
-    const response = await post(script, '/v1/chat/completions', { ...request, stream: form === 'streamed' }, provider);
+  async function chat(script: readonly ScriptRule[], request: object, provider?: string, dialect?: Dialect) {
+    const response = await post(script, '/v1/chat/completions', { ...request, stream: form === 'streamed' }, provider, dialect);
     return readAnswer(await response.text());
   }
 
@@ -82,6 +93,57 @@ describe.each(['plain', 'streamed'])('a %s chat', (form) => {
   ])('with the tool_choice %j gets a call of %s without a script', async (tool_choice, name) => {
     expect((await chat([], { ...asking('Hello'), tools, tool_choice })).tool).toBe(name);
   });
+
+  const afterResults = (...ids: string[]) => ({
+    model: 'm1',
+    tools,
+    messages: [...asking('Hello').messages, ...ids.map((id) => ({ role: 'tool', tool_call_id: id, content: 'ok' }))],
+  });
+
+  test.each([
+    ['a first turn', [], ['call_1', 'call_2']],
+    ['a later turn', ['call_1', 'call_2'], ['call_3', 'call_4']],
+    ['a turn whose early history was dropped', ['call_7'], ['call_8', 'call_9']],
+    ['a turn whose calls the client renamed', ['a', 'b'], ['call_3', 'call_4']],
+  ])('that is %s gets new ids', async (_name, earlier, ids) => {
+    const script = [{ toolCalls: [{ name: 'refund' }, { name: 'get_order' }], times: 1 }];
+    expect((await chat(script, afterResults(...earlier))).ids).toEqual(ids);
+  });
+
+  test('gets a new id for a forced call, and in the dialect tool-calls', async () => {
+    expect((await chat([], { ...afterResults('call_1'), tool_choice: 'required' })).ids).toEqual(['call_2']);
+    expect(await chat([], afterResults('call_1'), 'alpha', 'tool-calls')).toMatchObject({ content: '', tool: 'say', ids: ['call_2'] });
+  });
+
+  test('gets the turns of a loop from rules with times, and a text beside a call', async () => {
+    const script = parseScript(
+      [{ times: 1, text: 'Let me look.', toolCall: { name: 'get_order' } }, { times: 1, toolCall: { name: 'refund' } }, { text: 'Done.' }],
+      [],
+    );
+    expect(await chat(script, afterResults())).toMatchObject({ content: 'Let me look.', tool: 'get_order', finishReason: 'tool_calls' });
+    expect(await chat(script, afterResults('call_1'))).toMatchObject({ content: '', tool: 'refund' });
+    expect(await chat(script, afterResults('call_1', 'call_2'))).toMatchObject({ content: 'Done.', tool: undefined });
+  });
+
+  test('is told of a rule that was skipped for its tool, and of no other', async () => {
+    const script = [{ text: 'Let me look.', toolCall: { name: 'get_ordr' } }];
+    const greeting = 'hello from alpha n=1 model=m1';
+    expect((await chat(script, afterResults())).content).toBe(
+      `${greeting} (a rule was skipped, because the request does not offer the tool get_ordr)`,
+    );
+    expect((await chat(script, afterResults('call_1'))).content).toBe(greeting);
+    expect((await chat(script, { ...afterResults(), tool_choice: 'none' })).content).toBe(greeting);
+  });
+});
+
+test.each([false, true])('the Responses API has a text before a call with a new id (stream: %s)', async (stream) => {
+  const script = [{ times: 1, text: 'Let me look.', toolCall: { name: 'refund' } }];
+  const input = [{ type: 'function_call_output', call_id: 'call_4', output: 'ok' }];
+  const body = await (await post(script, '/responses', { input, tools: [{ name: 'refund' }], stream })).text();
+  const last = JSON.parse(body.match(/\{.*\}/g)?.at(-1) ?? '');
+  expect(stream ? last.response : last).toMatchObject({
+    output: [{ content: [{ text: 'Let me look.' }] }, { type: 'function_call', call_id: 'call_5', name: 'refund' }],
+  });
 });
 
 test("a script applies in Ollama's protocol, but not to an autoselect's selection prompt", async () => {
@@ -125,6 +187,7 @@ test.each([
   [[{ text: 'a', json: 1 }], 'script[0]: a rule needs exactly one of text, json, toolCall, toolCalls, embedding'],
   [[{ status: 400, json: 1 }], 'status, or status with text'],
   [[{ status: 400, text: 'a', embedding: [1] }], 'status, or status with text'],
+  [[{ json: 1, toolCall: { name: 'a' } }], 'or tool calls with text'],
   [[{ times: 1 }], 'status, or status with text'],
   [[{ toolCall: [{ name: 'a' }] }], 'script[0].toolCall: a list of calls belongs under toolCalls'],
   [[{ when: { prompt: 'a' }, text: 'a' }], 'script[0].when: Unrecognized key: "prompt"'],

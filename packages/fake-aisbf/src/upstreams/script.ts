@@ -17,8 +17,10 @@ const replyKeysOf = (rule: { readonly [key in ReplyKey]?: unknown }): readonly R
 
 const hasAny = <Rule>(rule: Rule, keys: readonly (keyof Rule)[]): boolean => keys.some((key) => rule[key] !== undefined);
 
+const KEYS_BESIDE_TEXT: readonly ReplyKey[] = ['toolCall', 'toolCalls', 'status'];
+
 const isOneReply = (keys: readonly ReplyKey[]): boolean =>
-  keys.length === 1 || (keys.length === 2 && keys.includes('status') && keys.includes('text'));
+  keys.length === 1 || (keys.length === 2 && keys.includes('text') && keys.some((key) => KEYS_BESIDE_TEXT.includes(key)));
 
 const conditionSchema = z.strictObject({
   provider: z.string().optional(),
@@ -47,6 +49,7 @@ const ruleSchema = z
     delayMs: z.number().min(0).optional(),
     /** The provider fails with this HTTP status. `text` is then the message of its error. */
     status: z.int().min(400).max(599).optional(),
+    /** The reply. Beside tool calls, it is what the model says before it makes them. */
     text: z.string().optional(),
     /** The provider replies with this value, serialised as JSON. */
     json: z.json().optional(),
@@ -66,7 +69,7 @@ const ruleSchema = z
     breakAfterChunks: z.int().positive().optional(),
   })
   .refine((rule) => (replyKeysOf(rule).length === 0 ? hasAny(rule, ['delayMs', ...SHAPE_KEYS]) : isOneReply(replyKeysOf(rule))), {
-    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text, or only settings such as delayMs`,
+    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text, or tool calls with text, or only settings such as delayMs`,
   })
   .refine((rule) => rule.status === undefined || !hasAny(rule, SHAPE_KEYS), {
     error: `a rule with status can have none of ${SHAPE_KEYS.join(', ')}`,
