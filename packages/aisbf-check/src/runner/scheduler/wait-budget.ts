@@ -1,3 +1,4 @@
+import { isConcurrentChat, isConfirmation } from '../../model/chat-purpose.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
@@ -56,7 +57,7 @@ function stallsOf(ledgers: Ledgers, ledger: Ledger): readonly Stall[] {
     if (ended.failure !== undefined) return isTimedOut(ended) || ended.failure.class === 'store-timeout' ? sentMs : undefined;
     if (request.kind !== 'http') return undefined;
     // Chats that are sent concurrently delay each other, and a request that is padded to a large size may be slow to upload.
-    if (request.chat !== undefined) return ended.isLate && request.chat.atOnce !== true ? sentMs : undefined;
+    if (request.chat !== undefined) return ended.isLate && !isConcurrentChat(request) ? sentMs : undefined;
     if (!isSlow(waitedMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
     if (status >= 500) return sentMs;
     // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
@@ -106,7 +107,7 @@ function stalledProviderOf(ledgers: Ledgers, request: ProbeRequest): string | un
 
 /** The first chat over each provider, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause. */
 const mayShowWhichProviderStalls = (ledger: Ledger, request: ProbeRequest): boolean =>
-  chatOf(request)?.confirms !== undefined || providersOf(request).some((provider) => chatsOver(ledger, provider).length === 0);
+  isConfirmation(request) || providersOf(request).some((provider) => chatsOver(ledger, provider).length === 0);
 
 /** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
 function hasCostMuchTime(ledgers: Ledgers, ledger: Ledger): boolean {
