@@ -33,8 +33,9 @@ function shareableAction(action: Action, facts: PublicFacts): Action {
         // Besides the model, these are only flags.
         ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream', 'isModelLogged']),
         fields: shareableChat(action.fields, facts),
-        // Only a chat that the spec wrote as a curl command has a path and headers.
-        ...(action.path !== undefined && { path: shareablePath(action.path, facts), headers }),
+        // Only a chat that the spec wrote as a curl command has a path.
+        ...(action.path !== undefined && { path: shareablePath(action.path, facts) }),
+        ...(action.headers && { headers }),
       };
     case 'request':
       return { kind: 'request', method: action.method, path: shareablePath(action.path, facts), headers };

@@ -50,8 +50,12 @@ export const fillPath = (template: string, variables: Variables): string =>
   fillText(template.toWellFormed(), variables, pathSegment).replace(/[^\x21-\x7e]|#/gu, encodeURIComponent);
 
 /** Everything but printable ASCII is percent-encoded, because a line break would begin another header. */
-export const fillHeader = (template: string, variables: Variables): string =>
-  fillText(template.toWellFormed(), variables).replace(/[^\x20-\x7e]/gu, encodeURIComponent);
+const headerText = (text: string): string => text.replace(/[^\x20-\x7e]/gu, encodeURIComponent);
+
+export const fillHeader = (template: string, variables: Variables): string => headerText(fillText(template.toWellFormed(), variables));
+
+/** Encodes only the values of variables, because the rest may be the bytes that an application sends. */
+export const fillChatHeader = (template: string, variables: Variables): string => fillText(template, variables, headerText);
 
 export const fillTexts = (templates: Readonly<Record<string, string>>, variables: Variables): Record<string, string> =>
   mapValues(templates, (template) => fillText(template, variables));

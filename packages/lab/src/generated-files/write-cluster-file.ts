@@ -19,7 +19,7 @@ const chatStepSchema = z.looseObject({
 const loadedStepSchema = z.object({ chat: z.looseObject({}), requestFile: z.object({ name: z.string(), text: z.string() }) });
 const stepsSchema = z.array(z.record(z.string(), z.unknown()));
 
-/** Only a curl command can give a chat its own path and headers. */
+/** Only a curl command can give a chat its own path. */
 function curlCommand({ path, headers }: z.output<typeof curlSchema>, body: string): string {
   const options = Object.entries({ 'content-type': '', ...headers }).flatMap(([name, value]) => ['-H', `${name}: ${value}`]);
   return `curl ${[...options, '--data-raw', body, `http://lab${path}`].map(shellQuote).join(' ')}`;

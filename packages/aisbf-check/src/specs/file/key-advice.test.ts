@@ -14,7 +14,6 @@ it.each([
   [`${CHAT}, user: a`, 'write as: IDENTITY'],
   [`${CHAT}, stream: true`, 'belongs under chat'],
   [`${CHAT}, retries: 2`, 'write passes'],
-  [`${CHAT}, headers: { a: b }`, 'entry.headers'],
   [`${CHAT}, expect: [{ status: 200 }]`, 'write one map'],
   [`${CHAT}, expect: { contains: a }`, 'write content: { contains'],
   [`${CHAT}, expect: { notContains: a }`, 'write content: { not: { contains'],

@@ -1,4 +1,4 @@
-import { omit } from 'es-toolkit';
+import { mapValues, omit } from 'es-toolkit';
 import type { ChatTarget } from '../../contracts/contract.js';
 import { isWrongEndpoint, sendAndClassifyChat } from '../../engine/chat/chat-endpoints.js';
 import { end, type Judging } from '../../engine/judging.js';
@@ -6,7 +6,7 @@ import { needMissing } from '../../engine/results.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { SentStep, StepCall } from '../step-call.js';
-import { fillJson, fillPath, fillText, fillTexts } from '../variables.js';
+import { fillChatHeader, fillJson, fillPath, fillText } from '../variables.js';
 import { withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { callerOf } from './route-members.js';
 import { sendInference } from './send-inference.js';
@@ -34,7 +34,7 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
       partsFor: (targetCall, members) => ({
         method: 'POST',
         path: target.path,
-        ...(action.headers && { headers: fillTexts(headersFor(targetCall, action), call.variables) }),
+        ...(action.headers && { headers: mapValues(headersFor(targetCall, action), (value) => fillChatHeader(value, call.variables)) }),
         body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall, model, members),
       }),
     },

@@ -1,4 +1,4 @@
-import { omit } from 'es-toolkit';
+import { omit, pick } from 'es-toolkit';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { type Assertion, type ExpectedCall, requiredCalls, type Spec, type Step } from '../../team-files/cluster-file/spec-calls.js';
 import type { WrittenSpec } from '../../topology/spec.js';
@@ -17,13 +17,19 @@ const OWN_CHAT_KEYS = ['file', 'prompt'];
 
 function writtenAction({ action, effect }: Step): WrittenSpec {
   switch (action.kind) {
-    case 'chat':
+    case 'chat': {
+      const { path, headers = {} } = action;
+      // A curl command needs its content type, but it cannot hold every header that a step can, such as one with a variable.
+      const ofCurl = path === undefined ? [] : ['content-type'];
+      const ofStep = omit(headers, ofCurl);
       return {
         chat: { model: action.model, ...omit(action.fields, OWN_CHAT_KEYS) },
-        curl: action.path && { path: action.path, headers: action.headers, model: action.isModelLogged && action.modelInBody },
+        curl: path && { path, headers: pick(headers, ofCurl), model: action.isModelLogged && action.modelInBody },
+        headers: Object.keys(ofStep).length === 0 ? undefined : ofStep,
         cache: action.allowsCache && 'allow',
         forceStream: action.forceStream,
       };
+    }
     case 'request': {
       const { method, path, headers, query, body } = action;
       return { request: `${method} ${path}`, headers, query, ...(body && writtenBody(body)), effect };

@@ -60,6 +60,15 @@ const curl = (path: string, data: string) =>
   `curl https://shop.invalid${path} -H 'X-Team: shop' -H 'Content-Type: application/json' -d '${data.replaceAll("'", "'\\''")}'`;
 
 test.each([
+  ['a logged body', 'ticket.json', body()],
+  ['a curl command', 'ticket.curl', curl('/api/v1/chat/completions', body())],
+])('keeps the headers beside %s', async (_case, file, text) => {
+  const headers = { 'user-agent': 'Desk/1.0', 'x-session-id': 'first', 'x-request-id': '{{unique}}' };
+  const specs = await loadAsTeam(await folderWith([[file, text]]), [{ name: 'ticket', as: 'nobody', chat: { file }, headers }]);
+  expect(parse((await writtenFiles(specs)).get(SPEC_FILE) ?? '')).toMatchObject([{ headers }]);
+});
+
+test.each([
   ['a plain chat', 'ticket.json', body(), [], true],
   ['a curl command', 'ticket.curl', curl('/api/v1/chat/completions', body()), ['request-1.curl'], true],
   ['a route in the path', 'ticket.curl', curl('/api/rotations/chat/completions', body({ model: 'quick' })), ['request-1.curl'], true],
