@@ -28,12 +28,21 @@ def repair():
     DatabaseManager._initialize_database = pool_then_tables
 
 
+class RoughTokenizer:
+    """Counts 4 characters as a token. AISBF uses only the number of tokens."""
+
+    def encode(self, text, **_options):
+        return range(0, len(text), 4)
+
+
 def use_one_tokenizer():
     """Models such as gpt-4o have their own tokenizer, which a lab cannot download. Every chat with them would fail."""
     import tiktoken
 
     get_encoding = tiktoken.get_encoding
-    tiktoken.get_encoding = tiktoken.encoding_for_model = lambda _name: get_encoding("cl100k_base")
+    # A lab that runs a team's own environment has installed nothing, so it may lack even this one.
+    has_tokenizer = os.path.isdir(os.environ.get("TIKTOKEN_CACHE_DIR", ""))
+    tiktoken.get_encoding = tiktoken.encoding_for_model = lambda _name: get_encoding("cl100k_base") if has_tokenizer else RoughTokenizer()
 
 
 def main():

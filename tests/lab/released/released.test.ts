@@ -7,6 +7,7 @@ const SUITES = {
   contract: () => import('../../contract/verify.test.js'),
   'config-markers': () => import('./config-markers.suite.js'),
   'in-containers': () => import('./in-containers.suite.js'),
+  'own-python': () => import('./own-python.suite.js'),
   readme: () => import('./readme.suite.js'),
   'reproduce-guide': () => import('./reproduce-guide.suite.js'),
   start: () => import('./start.suite.js'),

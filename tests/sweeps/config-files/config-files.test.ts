@@ -94,7 +94,7 @@ const loaderOf = (release: string) => readFileSync(join(places().release(release
 // Releases whose loaders are the same file give the same results.
 describe.each(uniqBy([DEFAULT_RELEASE, ...SUPPORTED], loaderOf))('the loader of %s', (release) => {
   test('has the models in releases/config-schemas', () => {
-    expect(modelsOf(release)).toEqual(generateModels(release));
+    expect(modelsOf(release)).toEqual(generateModels({ release, python: places().python, folder: places().share(release) }));
   });
 
   test('takes the same files as our reader, for each field with each kind of value', async () => {

@@ -10,7 +10,7 @@ import type { DrillReport } from '../uses/drill/report.js';
 import { runDrill } from '../uses/drill/run-drill.js';
 
 export interface DrillCommandOptions
-  extends Pick<DrillOptions, 'config' | 'cluster' | 'engine' | 'nodeKind' | 'release' | 'repair' | 'only' | 'assume'> {
+  extends Pick<DrillOptions, 'config' | 'cluster' | 'engine' | 'nodeKind' | 'release' | 'python' | 'repair' | 'only' | 'assume'> {
   readonly script?: string;
   readonly tag?: readonly string[];
   readonly hang?: number;

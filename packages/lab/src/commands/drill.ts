@@ -2,7 +2,7 @@ import process from 'node:process';
 import { type CommandKit, list, parseDuration, withClusterArgument } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { DrillCommandOptions } from './drill-run.js';
-import { configOption } from './lab.js';
+import { configOption, pythonOption } from './lab.js';
 
 export function drillCommand({ Command, io, Option }: CommandKit): Command {
   return withClusterArgument(new Command('drill'))
@@ -12,6 +12,7 @@ export function drillCommand({ Command, io, Option }: CommandKit): Command {
     .addOption(new Option('--engine <engine>', 'local processes or containers').choices(['native', 'docker', 'auto']).default('auto'))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
     .option('--release <version>', 'release of AISBF that the nodes are, or behave like (default: that of the cluster file)')
+    .addOption(pythonOption({ Option }))
     .option('--repair', 'nodes of a release that cannot open MySQL: repair that in memory')
     .option('--script <file>', 'rules for what the fake providers return')
     .option('--only <parts>', 'some of provider, provider-429, provider-hang, node, redis, mysql, symptoms', list)

@@ -1,7 +1,7 @@
 import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
-import { configOption } from './lab.js';
+import { configOption, pythonOption } from './lab.js';
 import type { ReproduceCommandOptions } from './reproduce-run.js';
 
 /** Defines `aisbf-check reproduce`, which turns the recorded requests and responses of a failing cluster into a local lab that fails in the same way. */
@@ -22,6 +22,7 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
         .choices(['fake', 'real'])
         .default('fake'),
     )
+    .addOption(pythonOption({ Option }))
     .option('--within <minutes>', 'time limit of the search for the fault', toMinutes, 5)
     .option('--minimise', 'then remove checks, routes, identities and nodes that the failure does not need')
     .option('--by-comparison', 'look for the fault by what fails and where, not by the names of the findings')

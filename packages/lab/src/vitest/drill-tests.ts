@@ -19,7 +19,7 @@ export async function drillTests(options: DrillOptions): Promise<void> {
   const plan = await planDrill(options);
   const accepted = plan.standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider);
   const assuming = accepted.length === 0 ? '' : `, with stand-ins for ${accepted.join(', ')}`;
-  describe(`drill on ${options.nodeKind === 'real' ? 'released' : 'fake'} nodes${assuming}`, () => {
+  describe(`drill on ${plan.options.nodeKind === 'real' ? 'released' : 'fake'} nodes${assuming}`, () => {
     let report: DrillReport;
     beforeAll(async () => {
       report = await runDrill({ ...plan, labOptions: { log: logInTests, ...plan.labOptions } });

@@ -1,22 +1,27 @@
 import { startChild } from '../../processes/child.js';
 import { send } from '../../support/send.js';
 import type { NodeKind, NodeStart } from './node-kind.js';
+import { findInstallation, type Installation } from './released/installation.js';
 import { containerLaunchCommand, type LaunchOptions, localLaunchCommand } from './released/launch.js';
-import { installed } from './released/places.js';
-import { realTables } from './released/tables.js';
+import { cachedTables, dumpFirstStart } from './released/tables.js';
 
 /** Starting 3 nodes at once on 2 busy cores takes up to 50 s. */
 const READY_TIMEOUT_MS = 150_000;
 
-function assertInstalled(node: Pick<NodeStart, 'id' | 'release'>): void {
-  const trueOrReason = installed(node.release);
-  if (trueOrReason !== true) throw new Error(`Failed to start ${node.id}: ${trueOrReason}.`);
+interface RealKindOptions extends LaunchOptions {
+  /** A team's own Python environment with AISBF. */
+  readonly python?: string | undefined;
 }
 
-async function startLocalNode(node: NodeStart, options: LaunchOptions) {
-  assertInstalled(node);
+function requireInstallation(node: Pick<NodeStart, 'id' | 'release'>, python?: string): Installation {
+  const found = findInstallation(node.release, python);
+  if (typeof found === 'string') throw new Error(`Failed to start ${node.id}: ${found}.`);
+  return found;
+}
+
+async function startLocalNode(node: NodeStart, options: RealKindOptions) {
   return startChild({
-    ...(await localLaunchCommand(node, options)),
+    ...(await localLaunchCommand(node, requireInstallation(node, options.python), options)),
     name: node.id,
     warden: node.warden,
     ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 5000 })).status === 200,
@@ -24,19 +29,23 @@ async function startLocalNode(node: NodeStart, options: LaunchOptions) {
   });
 }
 
-export function realNodeKind(options: LaunchOptions = { repair: false }): NodeKind {
+export function realNodeKind(options: RealKindOptions = { repair: false }): NodeKind {
+  const { python } = options;
+  // A team's build can change without a new version, so its tables are not cached.
+  const makeTables = python === undefined ? cachedTables : dumpFirstStart;
   return {
     name: 'real',
     async available({ contract, release }) {
       if (contract !== 'aisbf-0.99') return `no released AISBF keeps the contract ${contract}. Please use --node-kind fake`;
-      return installed(release);
+      const found = findInstallation(release, python);
+      return typeof found === 'string' ? found : true;
     },
     // An unpatched release may be unable to create its tables in MySQL. So the tables always come from a patched node.
-    tables: (spec, server, warden) => realTables({ spec, server, warden, start: (node) => startLocalNode(node, { repair: true }) }),
+    tables: (spec, server, warden) => makeTables({ spec, server, warden, start: (node) => startLocalNode(node, { python, repair: true }) }),
     start: (node) => startLocalNode(node, options),
     imageRole: 'aisbf',
     async contained(node) {
-      assertInstalled(node);
+      requireInstallation(node);
       return { ...containerLaunchCommand(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
     },
   };

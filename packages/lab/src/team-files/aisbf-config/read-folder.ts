@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isPlainObject, lowerCase, mapValues, uniqBy } from 'es-toolkit';
 import { findNodeAtLocation, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { z } from 'zod';
-import { installed } from '../../components/nodes/released/places.js';
+import { findInstallation } from '../../components/nodes/released/installation.js';
 import type { NodeKindName } from '../../model/lab-options.js';
 import { LabConfigError, LabUsageError } from '../../support/errors.js';
 import { cacheProblems, checkWith, FILE_NAMES, type Fields, type FileName, problemsIn, type WrittenFiles } from './loader-rules.js';
@@ -28,6 +28,7 @@ interface ParsedFile {
 export interface Loader {
   readonly release: string;
   readonly nodeKind: NodeKindName;
+  readonly python?: string | undefined;
 }
 
 /** A problem never quotes the file, because any line may hold a key. */
@@ -109,12 +110,13 @@ function parseFile(folder: string, name: FileName): ParsedFile {
   return { path, text, tree, fields };
 }
 
-function assertLoads(parsed: ReadonlyMap<FileName, ParsedFile>, files: WrittenFiles, { release, nodeKind }: Loader): void {
+function assertLoads(parsed: ReadonlyMap<FileName, ParsedFile>, files: WrittenFiles, { release, nodeKind, python }: Loader): void {
   const models = modelsOf(release);
-  const asksRelease = nodeKind === 'real' && installed(release) === true;
+  const installation = nodeKind === 'real' ? findInstallation(release, python) : undefined;
+  const asksRelease = typeof installation === 'object';
   const rejected = asksRelease
     ? rejectionBy(
-        release,
+        installation,
         mapValues(Object.fromEntries(parsed), ({ text }) => text),
       )
     : null;

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { z } from 'zod';
-import { places } from '../../components/nodes/released/places.js';
+import type { Installation } from '../../components/nodes/released/installation.js';
 import { pathInDockerFolder } from '../../processes/package-files.js';
 import { LabNotStarted } from '../../support/errors.js';
 import { FILE_NAMES, type FileName } from './loader-rules.js';
@@ -12,9 +12,8 @@ const TIMEOUT_MS = 120_000;
 
 const rejectionSchema = z.object({ file: z.enum(FILE_NAMES), message: z.string() }).nullable();
 
-function runLoader(release: string, action: 'judge' | 'schema', input = ''): string {
-  const { python, release: folderOf } = places();
-  const words = ['-I', '-B', pathInDockerFolder('aisbf', 'load_config.py'), join(folderOf(release), 'aisbf', 'config.py'), action];
+function runLoader({ release, python, folder }: Installation, action: 'judge' | 'schema', input = ''): string {
+  const words = ['-I', '-B', pathInDockerFolder('aisbf', 'load_config.py'), join(folder, 'aisbf', 'config.py'), action];
   try {
     return execaSync(python, words, { input, timeout: TIMEOUT_MS }).stdout;
   } catch (cause) {
@@ -24,7 +23,7 @@ function runLoader(release: string, action: 'judge' | 'schema', input = ''): str
 }
 
 /** Returns the first error of the release's loader, or null if it loads the files. */
-export const rejectionBy = (release: string, texts: Readonly<Partial<Record<FileName, string>>>): z.infer<typeof rejectionSchema> =>
-  rejectionSchema.parse(JSON.parse(runLoader(release, 'judge', JSON.stringify(texts))));
+export const rejectionBy = (aisbf: Installation, texts: Readonly<Partial<Record<FileName, string>>>): z.infer<typeof rejectionSchema> =>
+  rejectionSchema.parse(JSON.parse(runLoader(aisbf, 'judge', JSON.stringify(texts))));
 
-export const generateModels = (release: string): ReleaseModels => parseModels(runLoader(release, 'schema'));
+export const generateModels = (aisbf: Installation): ReleaseModels => parseModels(runLoader(aisbf, 'schema'));

@@ -30,6 +30,7 @@ export function readFolders(
   config: LabConfig,
   { nodes, release }: LabSpec,
   nodeKind: NodeKindName,
+  python?: string,
 ): { shared: WrittenFiles; byNode: Record<string, WrittenFiles> } {
   const folders = new Map<string | undefined, WrittenFiles>();
   for (const { node, folder } of [config].flat().map((entry) => parseEntry(entry))) {
@@ -37,7 +38,7 @@ export function readFolders(
     if (folders.has(node)) {
       throw new LabUsageError(`Failed to plan the lab: --config names two folders for ${node ?? 'all nodes'}. Please keep one.`);
     }
-    folders.set(node, readFolder(folder, { release, nodeKind }));
+    folders.set(node, readFolder(folder, { release, nodeKind, python }));
   }
   const withoutFiles = folders.has(undefined) ? [] : nodes.filter(({ id }) => !folders.has(id)).map(({ id }) => id);
   const [shared] = folders.has(undefined) ? [folders.get(undefined)] : folders.values();
@@ -99,6 +100,7 @@ const specRoutes = (files: TeamFiles): Pick<LabSpec, 'rotations' | 'autoselects'
 export interface ConfigOptions {
   /** Released nodes judge the files with their own loader. */
   readonly nodeKind?: NodeKindName | undefined;
+  readonly python?: string | undefined;
   /** The stores that the user's cluster file declares. */
   readonly stores?: readonly Store[];
 }
@@ -107,8 +109,8 @@ export interface ConfigOptions {
  * Replaces the lab's providers, rotations and autoselects by those of the files. Its routes stay, also if no file has them.
  * @throws if a folder or node is unknown, or if AISBF would reject a file
  */
-export function withConfig(spec: LabSpec, config: LabConfig, { nodeKind = 'fake', stores = [] }: ConfigOptions = {}): LabSpec {
-  const written = readFolders(config, spec, nodeKind);
+export function withConfig(spec: LabSpec, config: LabConfig, { nodeKind = 'fake', python, stores = [] }: ConfigOptions = {}): LabSpec {
+  const written = readFolders(config, spec, nodeKind, python);
   const folders = [written.shared, ...Object.values(written.byNode)];
   const models = modelsOf(spec.release);
   const hostOf = createHostNamer();

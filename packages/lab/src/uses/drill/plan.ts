@@ -4,6 +4,7 @@ import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
 import { groupBy, mapValues, omit, pick, uniq } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { labSpecForOptions } from '../../api/start-lab.js';
+import { withOwnBuild } from '../../api/with-own-build.js';
 import type { TeamFiles } from '../../generated-files/node-files.js';
 import type { LabConfig, LabOptions } from '../../model/lab-options.js';
 import { chooseById } from '../../support/choose-by-id.js';
@@ -22,7 +23,7 @@ import { standInsOf } from './stand-ins.js';
 // A drill rehearses outages in a lab, which is a local cluster that runs on a team's own AISBF configuration files. Its result is a table
 // with a row for each route or spec (a test that the user wrote), and a column for each outage.
 
-export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | 'release' | 'repair' | 'script' | 'log'> {
+export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | 'release' | 'python' | 'repair' | 'script' | 'log'> {
   readonly config: LabConfig;
   /** Your cluster file. The default is `$AISBF_CHECK_CLUSTER` or `aisbf-check.yaml`. Without one, every route of the files is drilled. */
   readonly cluster?: string;
@@ -69,17 +70,18 @@ const DRILL_PARTS: readonly string[] = [...OUTAGE_KINDS, 'symptoms'];
  * The cluster file declares one rotation over `alpha` and `beta`. With `only: ['provider', 'redis']`, the plan has that one row, and the
  * outages `alpha down`, `beta down` and `Redis down`.
  */
-export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
+export async function planDrill(given: DrillOptions): Promise<DrillPlan> {
   refuseWindows();
-  const { config, release, nodeKind, only = DRILL_PARTS } = options;
+  const options = withOwnBuild(given);
+  const { config, release, only = DRILL_PARTS } = options;
   assertKnownParts(only);
   assertKnownRelease(release);
   const userFile = await loadUserFile(options);
 
   // With a cluster file, the lab also gets the nodes and users that this file declares.
-  const userLab = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config, nodeKind);
+  const userLab = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config, options);
   const baseOptions = userLab?.options ?? options;
-  const fullLab = labSpecForOptions({ ...baseOptions, ...pick(options, ['nodeKind']) });
+  const fullLab = labSpecForOptions({ ...baseOptions, ...pick(options, ['nodeKind', 'python']) });
   const lab = withoutClientRateLimit(fullLab);
   const standIns = standInsOf(lab, options.assume ?? []);
   const sameFilesAs = firstNodeWithSameFiles(lab);
@@ -94,7 +96,7 @@ export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
   const outages = planOutages(lab, nodes, drilledSpecs).filter(({ kind }) => only.includes(kind));
 
   const labOptions: LabOptions = {
-    ...pick(options, ['engine', 'nodeKind', 'repair', 'log']),
+    ...pick(options, ['engine', 'nodeKind', 'python', 'repair', 'log']),
     // A drill makes many calls fail, so fake nodes do not pause between their retries.
     shape: { spec: { ...lab, retryDelays: false } },
     script: [...(options.script ?? []), ...(userLab?.options.script ?? [])],

@@ -31,7 +31,7 @@ function curlOf(
 }
 
 export function showCommand(plan: DrillPlan, spec: Spec, outcome: Outcome, outage?: Outage): string {
-  const { config, engine, nodeKind, release, repair, scriptFile } = plan.options;
+  const { config, engine, nodeKind, release, python, repair, scriptFile } = plan.options;
   const route = plan.lab.routes.find((candidate) => routeName(candidate) === spec.name);
   const selection = route === undefined ? ['--spec', spec.name] : ['--check', 'route-matrix', '--route', route.id];
   const words = [
@@ -41,6 +41,7 @@ export function showCommand(plan: DrillPlan, spec: Spec, outcome: Outcome, outag
     ...option('--node-kind', nodeKind === 'fake' ? undefined : nodeKind),
     ...option('--script', scriptFile),
     ...option('--release', release),
+    ...option('--python', python),
     ...(repair === true ? ['--repair'] : []),
     ...option('--fault', outage?.fault),
     ...uniq(outcome.unlisted?.map(({ fault }) => fault) ?? []).flatMap((fault) => option('--fault', fault)),

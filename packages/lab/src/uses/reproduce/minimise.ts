@@ -1,4 +1,5 @@
 import { allChecks, type Finding, fingerprintOf } from 'aisbf-check/runs';
+import { pick } from 'es-toolkit';
 import { runChecksOnLab } from '../../api/diagnose/diagnose-lab.js';
 import { startLab } from '../../api/start-lab.js';
 import type { Lab } from '../../model/lab.js';
@@ -43,17 +44,18 @@ export async function minimiseReproduction(
   injected: Pick<LabOptions, 'faults' | 'replay'>,
   wanted: readonly Finding[],
   sufficientChecks: readonly string[],
-  { engine, nodeKind, withinMs }: SearchOptions,
+  options: SearchOptions,
   log: (line: string) => void,
 ): Promise<Minimised> {
-  const endsAt = performance.now() + withinMs;
+  const endsAt = performance.now() + options.withinMs;
+  const labOptions = { ...pick(options, ['engine', 'nodeKind', 'python']), upstreamHeader, script, ...injected };
   let hasFailed = false;
   // `buildSpec` is a function because it throws for a cluster that is too small.
   const reproduces = async (buildSpec: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
     if (hasFailed || performance.now() > endsAt || checks.length === 0) return false;
     try {
       const shape = { spec: buildSpec(), undeclared };
-      await using lab = await startIfLargeEnough({ shape, upstreamHeader, script, engine, nodeKind, ...injected });
+      await using lab = await startIfLargeEnough({ shape, ...labOptions });
       if (lab === undefined) return false;
       const { findings } = (await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => checks.includes(id)) })).document;
       return wanted.every((finding) => findings.map(fingerprintOf).includes(fingerprintOf(finding)));

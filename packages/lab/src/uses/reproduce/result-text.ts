@@ -117,21 +117,23 @@ function knownFaultRows({ findings }: ReproductionTrial, tried: readonly string[
 }
 
 /** Returns the command that starts the lab of a written test. */
-export const startCommand = (test: string, { engine, nodeKind }: Pick<SearchOptions, 'engine' | 'nodeKind'>): string =>
-  `aisbf-check lab --engine ${engine}${nodeKind === 'real' ? ' --node-kind real' : ''} --from ${shellQuote(dirname(test))}`;
+export function startCommand(test: string, { engine, nodeKind, python }: Pick<SearchOptions, 'engine' | 'nodeKind' | 'python'>): string {
+  const realNodes = python === undefined ? ' --node-kind real' : ` --python ${shellQuote(python)}`;
+  return `aisbf-check lab --engine ${engine}${nodeKind === 'real' ? realNodes : ''} --from ${shellQuote(dirname(test))}`;
+}
 
-interface NextSteps extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
+interface NextSteps extends Pick<SearchOptions, 'engine' | 'nodeKind' | 'python'> {
   readonly test: string | undefined;
   readonly verify: string;
   readonly application?: readonly ApplicationRun[];
 }
 
 export function searchLines(search: Search, recorded: RecordedResults, next: NextSteps): readonly string[] {
-  const { test, verify, engine, nodeKind, application = [] } = next;
+  const { test, verify, engine, application = [] } = next;
   const applicationRows = rows('application', application.map(applicationLine));
   const { best } = search;
   const commands = [
-    ...rows('start it', test === undefined ? [] : [startCommand(test, { engine, nodeKind })]),
+    ...rows('start it', test === undefined ? [] : [startCommand(test, next)]),
     ...rows('test it', test === undefined ? [] : [testCommand(test)]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];

@@ -1,7 +1,7 @@
 import { isEqual, omit } from 'es-toolkit';
 import { routeFiles } from '../../generated-files/build-setup.js';
 import type { Lab } from '../../model/lab.js';
-import type { EngineName, NodeKindName } from '../../model/lab-options.js';
+import type { LabOptions } from '../../model/lab-options.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import { ReusableLab } from '../shared/reusable-lab.js';
 import { faultName, possibleFaults } from './candidates.js';
@@ -29,9 +29,9 @@ function faultBehindRoutes(lab: Lab): string | undefined {
 }
 
 /** The lab starts with the first trial, and is reused for the others. */
-export function createSearchLab(shape: RecordedShape, engine: EngineName, nodeKind: NodeKindName): SearchLab {
+export function createSearchLab(shape: RecordedShape, options: Pick<LabOptions, 'engine' | 'nodeKind' | 'python'>): SearchLab {
   const { spec, undeclared, upstreamHeader, script = [] } = shape;
-  const lab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
+  const lab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, ...options });
   return {
     runTrial: async (setup, recorded, signal) => runTrial(await lab.get(), setup, recorded, signal),
     faultBehindRoutes: async () => faultBehindRoutes(await lab.get()),

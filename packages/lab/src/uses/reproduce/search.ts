@@ -16,6 +16,7 @@ import { type Attempt, nothingShown, type ReproductionTrial, type TrialSetup } f
 export interface SearchOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
+  readonly python?: string;
   /** The time limit. It also ends the trial that is running. */
   readonly withinMs: number;
   /** If false, faults are matched only by what fails and where, not by the ids of the findings. The default is true. */

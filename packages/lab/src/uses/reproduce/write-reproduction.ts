@@ -25,7 +25,7 @@ export { sourceOf };
 
 const literal = (value: unknown): string => JSON.stringify(value);
 
-export interface Reproduction extends Pick<SearchOptions, 'nodeKind'> {
+export interface Reproduction extends Pick<SearchOptions, 'nodeKind' | 'python'> {
   /** The value of `--engine`. Without it, the test chooses when it runs. */
   readonly engine?: SearchOptions['engine'] | undefined;
   readonly shape: RecordedShape;
@@ -46,7 +46,7 @@ function testsOfApplication({ trial, findings, application = [] }: Reproduction)
 }
 
 function renderTest(title: string, reproduction: Reproduction, ofApplication: ReturnType<typeof applicationTests>): string {
-  const { trial, findings, observeMs, engine, nodeKind } = reproduction;
+  const { trial, findings, observeMs, engine, nodeKind, python } = reproduction;
   const expectations = findings.map(withSuspects).map(({ id, suspects, specs: failedSpecs, pattern }) => {
     // Which specs meet an intermittent failure is chance.
     const isSteady = trial.checks?.includes(SPECS_CHECK) === true && isSteadyPattern(pattern);
@@ -59,7 +59,7 @@ function renderTest(title: string, reproduction: Reproduction, ofApplication: Re
   }),
 );`;
   });
-  const { needs, imports, option } = testEngine({ engine, nodeKind, faults: trial.faults });
+  const { needs, imports, option } = testEngine({ engine, nodeKind, python, faults: trial.faults });
   const importOfFs = ofApplication.files.length === 0 ? '' : "import { readFileSync } from 'node:fs';\n";
   return `// Written by \`aisbf-check reproduce\`. This test passes as long as the lab of ${LAB_FILE} shows the recorded failure.
 ${needs}

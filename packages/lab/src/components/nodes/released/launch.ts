@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { GEMINI_HOST } from '../../providers/provider-types.js';
 import { findBinary } from '../../stores/find-binary.js';
 import type { ContainerLaunch, ContainerNodeStart, NodeStart } from '../node-kind.js';
+import type { Installation } from './installation.js';
 import { launcherFile, places } from './places.js';
 
 export interface Launch {
@@ -58,8 +59,7 @@ function environment(node: NodeStart): Launch['env'] {
   };
 }
 
-export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
-  const { python, share } = places();
+export async function localLaunchCommand(node: NodeStart, { python, folder }: Installation, { repair }: LaunchOptions): Promise<Launch> {
   const isRoot = process.getuid?.() === 0;
   const unshareCommand = isRoot ? await findUnshare() : undefined;
   const switches: string[] = [];
@@ -71,7 +71,7 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
   const pythonArgs = [launcherFile(), ...switches, '--', 'main.py', '--port', String(node.port)];
   const command = unshareCommand ?? python;
   const args = unshareCommand === undefined ? pythonArgs : [...AS_NOBODY_ARGS, python, ...pythonArgs];
-  return { command, args, env: environment(node), cwd: share(node.release) };
+  return { command, args, env: environment(node), cwd: folder };
 }
 
 /**

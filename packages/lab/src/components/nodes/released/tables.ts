@@ -44,7 +44,7 @@ function withoutRedis(setup: NodeSetup): NodeSetup {
  * Starts a single node on an empty schema, and dumps the tables that the node creates.
  * One node does this alone, because several nodes would race to create AISBF's encryption key.
  */
-async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
+export async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
   const account = `${sqlStringLiteral(SCHEMA)}@'%'`;
   await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${sqlStringLiteral(password)};
@@ -91,7 +91,7 @@ async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): P
  * The result is cached for each release and database server version.
  * @throws if the node does not start or creates too few tables
  */
-export async function realTables(options: TablesOptions): Promise<string> {
+export async function cachedTables(options: TablesOptions): Promise<string> {
   const [row] = await options.server.root('SELECT VERSION() AS version');
   const serverVersion = String(row?.['version']).replaceAll(/[^\w.-]/g, '_');
   const { cache } = places();

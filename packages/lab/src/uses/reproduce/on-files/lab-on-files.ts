@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findUpSync } from 'find-up-simple';
 import { z } from 'zod';
+import { withOwnBuild } from '../../../api/with-own-build.js';
 import { upstreamNames } from '../../../components/providers/upstream-hosts.js';
 import { assumptionsSchema, providerRuleSchema } from '../../../components/replay/replay.js';
 import type { LabOptions } from '../../../model/lab-options.js';
@@ -34,7 +35,7 @@ const recordedSchema = labFileSchema.omit({ faults: true, replay: true }).extend
 export type RecordedProvider = z.infer<typeof recordedProviderSchema>;
 export type RecordedCluster = z.infer<typeof recordedSchema>;
 
-export interface LabOnFilesOptions extends Pick<LabOptions, 'engine' | 'nodeKind'> {
+export interface LabOnFilesOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | 'python'> {
   /** The folders of `--config`. A relative one is looked up in `from` and its parents, and then in the working directory. */
   readonly config: readonly string[];
   readonly from: string;
@@ -81,14 +82,16 @@ export const readRecordedCluster = (path: string): RecordedCluster =>
  * Without `nodeKind`, it takes released nodes if they are installed and the files have a setting that fake nodes ignore.
  * @throws {LabUsageError} if a folder is missing, or if AISBF would reject a file
  */
-export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnFilesOptions): LabOptions {
+export function labOnFiles({ config, from, specs, recorded, ...given }: LabOnFilesOptions): LabOptions {
+  const options = withOwnBuild(given);
   const data = parseRecordedCluster(() => recorded);
   const { undeclared, upstreamHeader, script = [], providers, assumptions, specsForChecks = [] } = data;
   const allSpecs = [...(specs ?? data.spec.specs ?? []), ...specsForChecks];
   const folders = config.map((entry) => findFolder(entry, from));
   const stores = (['mysql', 'redis'] as const).filter((store) => !undeclared.includes(store));
+  const { nodeKind, python, release = data.spec.release } = options;
   // A lab has no real provider to protect, so it sends a spec even after a provider has failed.
-  const spec = withConfig({ ...data.spec, specs: allSpecs, allowsHarm: true }, folders, { nodeKind: options.nodeKind, stores });
+  const spec = withConfig({ ...data.spec, release, specs: allSpecs, allowsHarm: true }, folders, { nodeKind, python, stores });
   const nodesOf = createEndpointFinder(folders, spec);
   const rules = providers.map((rule) => (rule.endpoint === undefined ? rule : { ...rule, nodes: nodesOf(rule) }));
   // A node with another endpoint has a fake provider of its own, named `PROVIDER@NODE`.
@@ -97,7 +100,7 @@ export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnF
   const replay = { ...(rules.length > 0 && { providers: rules }), ...(assumptions && { assumptions: { ...assumptions, models } }) };
   return {
     ...options,
-    nodeKind: options.nodeKind ?? nodeKindFor(spec),
+    nodeKind: nodeKind ?? nodeKindFor(spec),
     shape: { spec, undeclared },
     upstreamHeader,
     script: script.flatMap((rule) =>

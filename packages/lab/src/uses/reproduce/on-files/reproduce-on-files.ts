@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { fingerprintOf, type RunView } from 'aisbf-check/runs';
-import { difference, intersection, isEqual, omit } from 'es-toolkit';
+import { difference, intersection, isEqual, omit, pick } from 'es-toolkit';
 import { startLab } from '../../../api/start-lab.js';
 import type { NodeKindName } from '../../../model/lab-options.js';
 import { settingsThatFakesIgnore } from '../../../team-files/aisbf-config/ignored-settings.js';
@@ -22,7 +22,7 @@ import { failuresOfSpecs, type ProviderBehaviour, specNamesOf, trySpecsOnFiles }
 import { vagueErrors } from './vague-errors.js';
 import { writeRegressionTest } from './write-regression-test.js';
 
-export interface OnFilesOptions extends Pick<SearchOptions, 'engine'> {
+export interface OnFilesOptions extends Pick<SearchOptions, 'engine' | 'python'> {
   /** By default, the settings in the files decide. */
   readonly nodeKind?: NodeKindName;
   /** The value of `--engine`. Without it, the test chooses when it runs. */
@@ -150,7 +150,11 @@ export async function reproduceOnFiles(
   const withShownSpecs = clusterOf(view, plan, shown);
   const ofRoutes = specsForChecks(view, keptSpecs);
   const forChecks = { specsForChecks: ofRoutes.map((spec) => writtenSpec(spec)) };
-  const runControl = createControlRunner(shapeWithoutFiles(view, [...keptSpecs, ...ofRoutes]), { engine: options.engine, nodeKind, log });
+  const runControl = createControlRunner(shapeWithoutFiles(view, [...keptSpecs, ...ofRoutes]), {
+    ...pick(options, ['engine', 'python']),
+    nodeKind,
+    log,
+  });
   const checks = await tryChecksOnFiles(
     view,
     ofChecks,

@@ -64,10 +64,11 @@ interface Invocation {
   readonly view: RunView;
   readonly config: readonly string[];
   readonly engine: EngineName;
+  readonly python?: string;
   readonly verify: string;
 }
 
-export function onFilesLines(search: SearchOnFiles, { record, view, config, engine, verify }: Invocation): readonly string[] {
+export function onFilesLines(search: SearchOnFiles, { record, view, config, verify, ...lab }: Invocation): readonly string[] {
   const { best, test, nodeKind, edits, needKeys } = search;
   const testComment = edits.length === 0 ? '   # runs on your files as they are now' : '';
   const isOnlyKey = test === undefined && needKeys.length > 0;
@@ -97,7 +98,7 @@ export function onFilesLines(search: SearchOnFiles, { record, view, config, engi
     ...rows('warning', search.warnings),
     ...rows('note', notes(search)),
     ...rows('try', outcome === 'not-reproduced' ? [withoutFiles] : []),
-    ...rows('start it', test === undefined ? [] : [`${startCommand(test, { engine, nodeKind })} ${folders}   # for your own application`]),
+    ...rows('start it', test === undefined ? [] : [`${startCommand(test, { ...lab, nodeKind })} ${folders}   # for your own application`]),
     ...rows('test it', test === undefined ? [] : [testCommand(test) + testComment, ...visibleEditLines(edits)]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];

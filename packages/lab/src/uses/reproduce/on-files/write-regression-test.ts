@@ -21,7 +21,7 @@ function portableEntry(entry: string): string {
   return `${node === undefined ? '' : `${node}=`}${folder.startsWith('.') ? folder : shortPath(resolve(folder), process.cwd()) || '.'}`;
 }
 
-interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'nodeKind'> {
+interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'nodeKind' | 'python'> {
   readonly engine: EngineName | undefined;
   readonly recorded: RecordedCluster;
   readonly edits: readonly string[];
@@ -48,8 +48,8 @@ test(${sourceOf(`repaired: ${title}`)}, async ({ lab }) => {
 });
 `;
 
-function renderTest({ config, recorded, engine, nodeKind, edits }: RegressionTest): string {
-  const { needs, imports, option } = testEngine({ engine, nodeKind });
+function renderTest({ config, recorded, engine, nodeKind, python, edits }: RegressionTest): string {
+  const { needs, imports, option } = testEngine({ engine, nodeKind, python });
   const specNames = (recorded.spec.specs ?? []).map(({ name }) => name);
   const checkTests = Object.entries(recorded.findings ?? {}).map(renderCheckTest);
   const ifSpecs = (...texts: readonly string[]) => (specNames.length > 0 ? texts : []);
