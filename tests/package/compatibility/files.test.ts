@@ -65,10 +65,10 @@ test.each(globSync('*/written/*/regression.json', { cwd: RELEASED }))('%s opens 
   expect(shape?.spec.specs?.[0]).toMatchObject({ name: expect.any(String) });
 });
 
-test('the project that init of 15449fc5 wrote loads with its spec and its route', async () => {
-  const env = { AISBF_TOKEN_OPS: 'token-of-ops', AISBF_TOKEN_ADMIN: 'token-of-admin' };
-  expect(await loadCluster(join(RELEASED, '15449fc5/written/init/aisbf-check.yaml'), env)).toMatchObject({
+test('the project that init of 69f36934 wrote loads with its spec and its routes', async () => {
+  const env = { AISBF_TOKEN_OPS: 'token-of-ops', AISBF_TOKEN_HELPBOT: 'token-of-helpbot' };
+  expect(await loadCluster(join(RELEASED, '69f36934/written/init/aisbf-check.yaml'), env)).toMatchObject({
     specs: [{ name: 'the node serves its index' }],
-    routes: [{ model: 'autoselect/coding-default' }],
+    routes: [{ model: 'rotation/smart' }, { model: 'rotation/support' }],
   });
 });

@@ -69,6 +69,8 @@ export function lostKinds(runs: readonly Judged[]): readonly string[] {
   const [sent, found] = [new Set<string>(), new Set<string>()];
   for (const { record, lookedFor } of runs) {
     for (const { question } of record.observations) {
+      // The runner sends this listing before a chat, so no check requests it by its key.
+      if (question.kind === 'http' && question.listsProvider !== undefined) continue;
       const kind = kindOf(question);
       sent.add(kind);
       if (lookedFor.has(question.key)) found.add(kind);

@@ -18,20 +18,29 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test.each(['87fd6f3', '6247466b', '275df384', '10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955', 'df569f8e', '15449fc5'])(
-  'a history written by %s opens with all its findings',
-  (commit) => {
-    const file = join(folder, 'history.sqlite');
-    copyFileSync(join(RELEASED, commit, 'history/history.sqlite'), file);
-    const { version: _, ...then } = JSON.parse(readFileSync(join(RELEASED, commit, 'history/history.json'), 'utf8'));
-    using store = new HistoryStore(file);
-    expect(historyOf(store, then.cluster, '2026-01-01')).toMatchObject(then);
-    const owner = { name: then.cluster, series: then.cluster, scope: '' };
-    expect(store.metrics.findings(then.cluster)).toEqual([]);
-    store.metrics.save(owner, ['job'], []);
-    expect(store.metrics.owners('job')).toEqual([owner]);
-  },
-);
+test.each([
+  '87fd6f3',
+  '6247466b',
+  '275df384',
+  '10939ff9',
+  '96f4c70c',
+  'c1c22d8e',
+  '01f04a9c',
+  '64514955',
+  'df569f8e',
+  '15449fc5',
+  '69f36934',
+])('a history written by %s opens with all its findings', (commit) => {
+  const file = join(folder, 'history.sqlite');
+  copyFileSync(join(RELEASED, commit, 'history/history.sqlite'), file);
+  const { version: _, ...then } = JSON.parse(readFileSync(join(RELEASED, commit, 'history/history.json'), 'utf8'));
+  using store = new HistoryStore(file);
+  expect(historyOf(store, then.cluster, '2026-01-01')).toMatchObject(then);
+  const owner = { name: then.cluster, series: then.cluster, scope: '' };
+  expect(store.metrics.findings(then.cluster)).toEqual([]);
+  store.metrics.save(owner, ['job'], []);
+  expect(store.metrics.owners('job')).toEqual([owner]);
+});
 
 // The history has the night `red`, and its alert about web-2.
 test.for([
