@@ -18,8 +18,9 @@ export async function loadSpecs(
   cluster: Cluster,
   warn: Warn,
   onReference?: OnReference,
+  rewritten?: readonly string[],
 ): Promise<readonly Spec[]> {
-  const { root, entries } = specEntriesOf(declaring);
+  const { root, entries } = specEntriesOf(declaring, rewritten);
   const collector = new SpecCollector(cluster);
   collector.sources.push(root.source);
 
