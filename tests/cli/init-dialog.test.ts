@@ -92,6 +92,7 @@ test('rejects an invalid answer at its prompt, and writes the discovered routes 
     ['global token', 'sk-live-771!', 'AISBF_CHECK_TOKEN'],
     ['Name of a user', 'alice'],
     ['token of alice', 'ALICE_TOKEN'],
+    ['Chats a minute', '0', '200'],
   ]);
   const answers = await run(script);
   expect(script.refused).toEqual([
@@ -100,14 +101,16 @@ test('rejects an invalid answer at its prompt, and writes the discovered routes 
     expect.stringMatching(/address of a node/),
     expect.stringMatching(/enter 2 ids/),
     expect.stringMatching(/not the secret/),
+    expect.stringMatching(/whole number above 0/),
   ]);
   expect(answers.nodes.map(({ id }) => id)).toEqual(['left', 'right']);
   expect(script.seen).toContain('$AISBF_CHECK_TOKEN: accepted by 2 of 2 nodes');
-  expect(script.seen.at(-1)).toBe('Routes that your apps call: p/m');
+  expect(script.seen.at(-2)).toBe('Routes that your apps call: p/m');
   const text = clusterText(answers, 's');
   expect(text).not.toContain(TINY_TOKEN);
   const cluster = parseCluster(text, { file: 'f', env: ENV, readFile: () => '' });
   expect(cluster.routes.map(({ model }) => model)).toEqual(['p/m']);
+  expect(cluster.limits.chatsPerMinute).toBe(200);
 });
 
 test("reads an app user's routes only after a prompt that explains the effect, and from one node only", async () => {
@@ -237,7 +240,7 @@ test("with only a user's token, offers the routes that the nodes list and presel
     expect.stringMatching(/^The file has no global token, .* cooldown\.$/),
     expect.stringContaining('Name of a user'),
   ]);
-  expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation/support');
+  expect(script.seen.at(-2)).toBe('Routes that your apps call: rotation/support');
   expect(answers.routes).toEqual([]);
   expect(draftProblem({ ...answers, routes: ['rotation/support'] }, {}, FILE)).toBeUndefined();
 });

@@ -39,6 +39,8 @@ test('writes and checks a cluster file in a terminal, and lets the user correct 
   await terminal.until('Routes that your apps call');
   await terminal.until('p/m');
   terminal.press(ENTER);
+  await terminal.until('Chats a minute');
+  terminal.press(ENTER);
   await terminal.until('Wrote aisbf-check.yaml');
   expect(await terminal.ended).toBe(0);
   const file = readFileSync(join(place.folder, 'aisbf-check.yaml'), 'utf8');

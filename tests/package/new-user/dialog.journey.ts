@@ -37,6 +37,7 @@ export function dialog(get: GetWorld): void {
       await replyTo('MySQL URL');
       await replyTo('Redis URL');
       await replyTo('Routes that your apps call');
+      await replyTo('Chats a minute');
       await terminal.until('Wrote aisbf-check.yaml');
       expect(await terminal.ended).toBe(0);
       expect(terminal.shown()).not.toContain(token);

@@ -1,4 +1,4 @@
-import { groupBy, uniq } from 'es-toolkit';
+import { compact, groupBy, maxBy, uniq } from 'es-toolkit';
 import type { DnsChange } from '../cluster-file/resolve-nodes.js';
 import type { RunEnded, RunRecord, Spent } from './events.js';
 import { describeRecord } from './mergeable.js';
@@ -59,6 +59,7 @@ export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
   const problems = [...new Set([...ends.flatMap((end) => end.problems ?? []), ...timeProblems(parts), ...contractProblems(parts)])];
   const cutShort = uniq(ends.flatMap((end) => end.cutShort ?? []));
   const dnsChanges = mergedDnsChanges(ends);
+  const paceWait = maxBy(compact(ends.map((end) => end.paceWait)), ({ ms }) => ms);
   return {
     type: 'run-ended',
     at: new Date(endMs).toISOString(),
@@ -66,6 +67,7 @@ export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
     spent: sumSpent(ends.map(({ spent }) => spent)),
     ...(interrupted.length === 0 ? {} : { interrupted: interrupted.join('; ') }),
     ...(cutShort.length === 0 ? {} : { cutShort }),
+    ...(paceWait && { paceWait }),
     ...(dnsChanges.length === 0 ? {} : { dnsChanges }),
     ...(problems.length === 0 ? {} : { problems }),
   };

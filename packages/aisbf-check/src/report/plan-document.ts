@@ -32,6 +32,8 @@ export interface PlanDocument {
   readonly fewest: { readonly requests: number; readonly completions: number };
   /** What the chats are for: `completions` is their number in `usual`, and `fewest` their number in `fewest`. */
   readonly purposes: readonly { readonly purpose: string; readonly completions: number; readonly fewest: number }[];
+  /** The waits that `limits.chatsPerMinute` causes in the estimates `usual` and `fewest`, if one provider serves every route. A lab has none. */
+  readonly pace?: { readonly chatsPerMinute: number; readonly usualWaitMinutes: number; readonly fewestWaitMinutes: number };
   /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;

@@ -1,4 +1,5 @@
 import { sum } from 'es-toolkit';
+import { PACE_KEY } from '../cluster-file/chats-per-minute.js';
 import { mapByKnownKey } from '../judge/result-queries.js';
 import { plural } from '../model/plural.js';
 import { oneLine } from './one-line.js';
@@ -139,6 +140,12 @@ const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly strin
     ? []
     : [`On each node only one identity calls each route: for all identities, set budget: { completions: ${completionsForAll} } or more.`];
 
+function waitText({ pace }: PlanDocument): string {
+  if (pace === undefined || pace.usualWaitMinutes === 0) return '';
+  const minutes = `${rangeStart(pace.fewestWaitMinutes, pace.usualWaitMinutes)}${plural(pace.usualWaitMinutes, 'minute')}`;
+  return `\n  waits        about ${minutes}, at ${plural(pace.chatsPerMinute, 'chat')} a minute for each provider (${PACE_KEY})`;
+}
+
 const rangeLine = ({ fewest, usual }: PlanDocument): readonly string[] =>
   fewest.completions < usual.completions
     ? [
@@ -159,7 +166,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   const showsBound = showAll || document.budget !== null;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'chat')}, ${plural(worstCase.tokens, 'token')}${cost}`;
   const { first, later } = testCountsOf(cells);
-  const total = `${first}${later}\n  healthy run  about ${rangeText([document], true)}${showsBound ? `\n  upper bound  ${bound}` : ''}`;
+  const total = `${first}${later}\n  healthy run  about ${rangeText([document], true)}${waitText(document)}${showsBound ? `\n  upper bound  ${bound}` : ''}`;
   const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;

@@ -2,8 +2,9 @@ import type { Finding } from '../model/finding.js';
 import { fingerprintOf, identify, standsFor } from '../model/fingerprint.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from '../model/plural.js';
-import type { RunEvent } from '../record/events.js';
+import type { PaceWait, RunEvent } from '../record/events.js';
 import { oneLine } from './one-line.js';
+import { paceWaitText } from './pace-text.js';
 import { terminalText } from './terminal-text.js';
 import { TestTally } from './test-tally.js';
 
@@ -24,6 +25,8 @@ export interface Progress {
   waiting(components: readonly string[], seconds: number): void;
   /** Shows what the run is waiting for. This goes to the status line: the last line of the terminal, which is overwritten in place. */
   pending(descriptions: readonly string[]): void;
+  /** Shows the limit for which the run stands still, until it is called without one. */
+  paceWait(limit?: PaceWait['limit']): void;
   note(text: string): void;
   /** Reports the announced findings that are not among the final ones. This happens if the cluster changed during the run. */
   revise(final: readonly Finding[]): void;
@@ -99,9 +102,12 @@ export function createProgress(out: ProgressStream): Progress {
   let isPlanned = false;
   let lastTarget = '';
   let waitingFor: readonly string[] = [];
+  let paceWait: string | undefined;
+  let hasAnnouncedPace = false;
   const showStatus = (): void => {
     const activity = waitingFor.length === 0 ? lastTarget : `waiting for ${listNames(waitingFor)}`;
-    show([tally.text, `${sent} sent, ${plural(completions, 'chat')}`, activity].filter(Boolean).join(' · '));
+    const parts = paceWait === undefined ? [`${sent} sent, ${plural(completions, 'chat')}`, activity] : [paceWait];
+    show([tally.text, ...parts].filter(Boolean).join(' · '));
   };
   const tally = new TestTally({ onChange: out.isTTY === true ? showStatus : undefined });
   let logTimer: NodeJS.Timeout | undefined;
@@ -137,6 +143,12 @@ export function createProgress(out: ProgressStream): Progress {
     },
     pending(descriptions) {
       waitingFor = descriptions;
+      showStatus();
+    },
+    paceWait(limit) {
+      paceWait = limit && paceWaitText(limit);
+      if (paceWait !== undefined && !hasAnnouncedPace) announce(paceWait);
+      hasAnnouncedPace ||= paceWait !== undefined;
       showStatus();
     },
     waiting(components, seconds) {

@@ -3,13 +3,15 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
 import {
+  ChatLog,
   type ClusterState,
   changesBetween,
   clusterStateOf,
   headlineOf,
+  paceWaitText,
   type RunChecksResult,
   renderGrid,
-  runChecks,
+  runAndFollow,
   select,
   subjectOf,
   updatedState,
@@ -70,6 +72,8 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
   let lastRun: FinishedRun | undefined;
   let spent = NOTHING_SPENT;
   let runs = 0;
+  const chatLog = new ChatLog();
+  const statusWith = (footer: string): string => `${lastRun === undefined ? '' : renderStatus(lastRun.result, io)}\n${footer}`;
   screen.say([`${clockTime(io.now())}  watching ${cluster.name}`]);
   while (nextRunAt < endsAt) {
     await sleepUntil(nextRunAt, signal);
@@ -79,7 +83,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     const path = recordPath(recordOption, cluster, io);
     const record = path === undefined ? undefined : shortPath(path, io.cwd);
     const logLinesBeforeRun = log.lines;
-    const result = await runChecks({
+    const result = await runAndFollow({
       cluster: { ...(await withCurrentNodes(cluster)), budget },
       ...selected,
       record,
@@ -87,6 +91,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       onRecordLost: ({ message }) => screen.say([message]),
       signal,
       onTestData: interrupt.onTestData,
+      pace: { log: chatLog, onWait: (limit) => screen.show(statusWith(limit ? paceWaitText(limit) : '')) },
       first: options.first,
       onFinding: (finding) => log.found(finding),
       now: io.now(),
@@ -108,7 +113,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     lastRun = { result, hasChanges: log.lines > logLinesBeforeRun, clusterState: updatedState(lastRun?.clusterState, state) };
     nextRunAt = Math.max(Date.now(), nextRunAt + options.every);
     const footer = nextRunAt < endsAt ? `next run ${clockTime(new Date(nextRunAt))}; Ctrl-C ends` : '';
-    screen.show(`${renderStatus(result, io)}\n${footer}`);
+    screen.show(statusWith(footer));
   }
   if (lastRun !== undefined) screen.show(renderStatus(lastRun.result, io));
   screen.end();

@@ -22,7 +22,8 @@ export interface ClusterJob {
 export type ClusterJobResult = { readonly run: ClusterRun } | { readonly failure: string };
 
 /** Any message of the child process. It reports the test data that it creates, so that the main process can list leftovers in the cluster. */
-export type ClusterMessage = ClusterJobResult | { readonly testData: TestDataEvent } | { readonly recordLost: string };
+export type ClusterMessage =
+  ClusterJobResult | { readonly testData: TestDataEvent } | { readonly recordLost: string } | { readonly warning: string };
 
 export interface ClusterListeners extends Pick<Interrupt, 'signal' | 'onTestData'> {
   readonly onRecordLost: (message: string) => void;

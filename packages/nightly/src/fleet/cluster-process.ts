@@ -30,6 +30,7 @@ async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
     signal: interruption.signal,
     onTestData: (testData) => send({ testData }),
     onRecordLost: ({ message }) => send({ recordLost: message }),
+    onWarning: (warning) => send({ warning }),
     timeoutMs: job.timeoutMs ?? (await plannedTimeout(cluster, selected)),
   });
   const { document, view } = assessment;

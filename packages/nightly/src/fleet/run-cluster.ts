@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { messageOf } from 'aisbf-check/commands';
+import { type Io, messageOf, terminalText } from 'aisbf-check/commands';
 import { type ClusterJob, type ClusterJobResult, type ClusterListeners, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
 export const INTERRUPTED = 'interrupted before it began';
@@ -13,7 +13,7 @@ const packageFolder = (): string => dirname(createRequire(import.meta.url).resol
 /** If the child process crashes, the result is a failure, not an exception. */
 export async function runCluster(
   job: ClusterJob,
-  env: Readonly<Record<string, string | undefined>>,
+  { env, stderr: log }: Io,
   { signal, onTestData, onRecordLost }: ClusterListeners,
 ): Promise<ClusterJobResult> {
   const child = fork(join(packageFolder(), 'dist', 'fleet', 'cluster-process.js'), {
@@ -29,6 +29,7 @@ export async function runCluster(
   child.on('message', (message: ClusterMessage) => {
     if ('testData' in message) onTestData(message.testData);
     else if ('recordLost' in message) onRecordLost(message.recordLost);
+    else if ('warning' in message) log.write(terminalText(`Warning: ${job.name}: ${message.warning}\n`));
     else result = message;
   });
   try {

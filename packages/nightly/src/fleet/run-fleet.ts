@@ -29,7 +29,7 @@ async function outcomeOf(member: FleetMember, options: RunOptions, listeners: Cl
   if (failure !== undefined) return { cluster: name, labels, failure };
   if (file === undefined) return { cluster: name, labels, failure: 'the fleet file names no cluster file for it' };
   if (listeners.signal.aborted) return { cluster: name, labels, failure: INTERRUPTED };
-  const result = await runCluster(jobOf(file, member, options, io), io.env, listeners);
+  const result = await runCluster(jobOf(file, member, options, io), io, listeners);
   if ('failure' in result) return { cluster: name, labels, failure: result.failure };
   const { run } = result;
   return { cluster: name, labels: { ...(run.release === undefined ? {} : { release: run.release }), ...labels }, run };

@@ -17,6 +17,8 @@ export interface InitAnswers {
   /** TLS settings of the nodes and the balancer, by address. */
   readonly tls?: Readonly<Record<string, TlsAnswer>>;
   readonly routes: readonly string[];
+  /** Absent if the default of `limits.chatsPerMinute` is kept. */
+  readonly chatsPerMinute?: number;
 }
 
 export interface TlsAnswer {

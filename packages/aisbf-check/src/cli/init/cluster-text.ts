@@ -1,3 +1,4 @@
+import { DEFAULT_CHATS_PER_MINUTE } from '../../cluster-file/chats-per-minute.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { NodeAnswer } from './node-list.js';
 
@@ -127,6 +128,11 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       'Reading is always allowed. spends permits chats, which test routes and the cache. mutates permits test rows, which are cleaned up.\nThe option --allow adds permissions. aisbf-check diagnose --plan prints what a run would cost.',
       [],
       ['allow: [spends]', 'budget: { requests: 500, completions: 20 }'],
+    ),
+    section(
+      'The chats a minute that each provider has to spare beside your applications. A run waits in order to send no more.',
+      answers.chatsPerMinute === undefined ? [] : [`limits: { chatsPerMinute: ${answers.chatsPerMinute} }`],
+      [`limits: { chatsPerMinute: ${DEFAULT_CHATS_PER_MINUTE} }`],
     ),
     section(
       'With mutates, a run creates and deletes tokens and a rotation, to measure how soon each node sees the change.\nThis happens only in labs and staging. To permit it in production, add inProduction: true.',

@@ -1,3 +1,4 @@
+import { DEFAULT_CHATS_PER_MINUTE } from '../../cluster-file/chats-per-minute.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { plural } from '../../model/plural.js';
 import type { InitAnswers } from './answers.js';
@@ -98,6 +99,15 @@ async function askForRoutes(
   return dialog.pick({ message: 'Routes that your apps call', options, initial: routesToWrite(callable) });
 }
 
+async function askForPace({ dialog }: DialogContext): Promise<number> {
+  const text = await dialog.text({
+    message: 'Chats a minute that each provider has to spare beside your apps (a run sends no more; a higher number makes it faster)',
+    initial: String(DEFAULT_CHATS_PER_MINUTE),
+    check: (entered) => (/^[1-9]\d{0,8}$/.test(entered.trim()) ? undefined : 'enter a whole number above 0, like 200.'),
+  });
+  return Number(text);
+}
+
 /**
  * Runs the interactive dialog of `init`. It probes the cluster between the questions, and offers the results as default answers.
  * @param onAnswer is called after every answer, so that nothing is lost if the dialog is interrupted
@@ -141,7 +151,9 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
   const proposals = proposeRoutes(reachable, token.results, user.listing).filter(({ kind }) =>
     mayBeCallable(kind, token.name, user.answer),
   );
-  if (token.name !== undefined || user.answer !== undefined)
-    save({ routes: await askForRoutes(context, answers, proposals, reachable.length) });
+  if (token.name === undefined && user.answer === undefined) return answers;
+  save({ routes: await askForRoutes(context, answers, proposals, reachable.length) });
+  const chatsPerMinute = await askForPace(context);
+  if (chatsPerMinute !== DEFAULT_CHATS_PER_MINUTE) save({ chatsPerMinute });
   return answers;
 }

@@ -89,6 +89,7 @@ export function usualControlChatsCost({ cluster, contract }: CheckContext, node:
         otherProviders,
         `controls ${node}`,
       ),
+      chatsOfProvider: 1,
       fewestChats: Math.max(0, FEWEST_PROVIDERS - singleProviderRoutes.length),
     },
   ];

@@ -107,6 +107,7 @@ export const ENDED_FIELDS = {
   observer: KEEP,
   interrupted: { service: 'keep', export: 'rewrite' },
   cutShort: KEEP,
+  paceWait: KEEP,
   certain: { service: 'keep', export: 'rewrite' },
   dnsChanges: { service: 'keep', export: 'rewrite' },
   problems: REWRITE,

@@ -14,7 +14,10 @@ const chat = (node: string, nth: number, atOnce?: true): HttpRequest => ({
   chat: { kind: 'direct', providers: [], ...(atOnce === undefined ? {} : { atOnce }) },
 });
 const sent = (atOnce?: true) => [chat('a', 1, atOnce), chat('a', 2, atOnce), chat('b', 1, atOnce), chat('b', 2, atOnce)];
-const keysOf = (requests: readonly HttpRequest[]) => inSendingOrder(requests).map(({ key }) => key);
+const keysOf = (requests: readonly HttpRequest[]) =>
+  inSendingOrder(requests)
+    .flat()
+    .map(({ key }) => key);
 
 test('requests are ordered round-robin by target', () => expect(keysOf(sent())).toEqual(['a 1', 'b 1', 'a 2', 'b 2']));
 

@@ -145,7 +145,8 @@ function isAlwaysSent(ledgers: Ledgers, request: HttpRequest | ReadRequest): boo
 /** Returns a skipped outcome if the budget is used up and the request would go to something unhealthy. */
 export function skipIfBudgetUsedUp(ledgers: Ledgers, request: HttpRequest | ReadRequest): Outcome | undefined {
   const { clock, cluster } = ledgers;
-  const minRunMs = Math.max(MIN_RUN_MS, cluster.limits.observeMs + MIN_MS_BEYOND_OBSERVATION);
+  // A wait for the pace is no lost time, so it does not make the run older.
+  const minRunMs = Math.max(MIN_RUN_MS, cluster.limits.observeMs + MIN_MS_BEYOND_OBSERVATION) + ledgers.paceWaitMs();
   if (clock.now() < minRunMs || isAlwaysSent(ledgers, request)) return undefined;
   const ledger = ledgers.of(request);
   const name = STORE_NAMES[request.kind] ?? ledger.name;

@@ -11,7 +11,7 @@ import { cacheWritingChats, mayUseControlChats } from './cache-writing-chats.js'
 export const sharedCacheCost: Estimate = (testCase, ctx) => {
   if (testCase.part === 'read') return [chatsFor('each node reads the cached response of another; no provider is called', 1)];
   if (specsByPart(ctx).has(testCase.part ?? ''))
-    return [chatsFor("each spec's own text, if the response cache holds it; no provider is called", 1)];
+    return [{ ...chatsFor("each spec's own text, if the response cache holds it; no provider is called", 1), chatsOfProvider: 0 }];
   const [writer] = mayUseControlChats(ctx) ? [] : cacheWritingChats(ctx);
   const route = writer && (declaredRouteOf(ctx, writer) ?? specRouteTo(ctx, writer.model));
   const call = writer && route && { ...testCase, identity: writer.identity.id, route: route.id };
