@@ -4,6 +4,7 @@ import { chatAnswer } from '../../../packages/fake-aisbf/src/upstreams/chat-answ
 import type { Completion } from '../../../packages/fake-aisbf/src/upstreams/prompt.js';
 import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
 import { openaiProtocolWith } from '../../../packages/fake-aisbf/src/upstreams/response.js';
+import { now } from '../clock.js';
 import type { ProviderReply } from '../world/nodes.js';
 import type { ProviderCall } from './outcome.js';
 import { appliesTo, type Behaviour, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
@@ -11,16 +12,34 @@ import { appliesTo, type Behaviour, providerOf, RIGHT_REPLY, type Scenario } fro
 /** The providers of a scenario, which all nodes share. */
 export class Providers {
   readonly #matches = new Map<Behaviour, number>();
+  readonly #firstMatchMs = new Map<Behaviour, number>();
+  readonly #acceptedMs = new Map<string, readonly number[]>();
   #completions = 0;
 
   constructor(
     readonly behaviours: readonly Behaviour[],
     readonly reports: Scenario['reports'],
+    readonly rateLimits: Scenario['rateLimits'] = {},
   ) {}
 
+  #isWithinLimit(provider: string): boolean {
+    const inLastMinute = this.#acceptedMs.get(provider)?.filter((ms) => ms > now() - 60_000) ?? [];
+    if (inLastMinute.length >= (this.rateLimits?.[provider] ?? Number.POSITIVE_INFINITY)) return false;
+    this.#acceptedMs.set(provider, [...inLastMinute, now()]);
+    return true;
+  }
+
+  #hasEnded(behaviour: Behaviour): boolean {
+    return now() >= (this.#firstMatchMs.get(behaviour) ?? now()) + (behaviour.forMs ?? Number.POSITIVE_INFINITY);
+  }
+
   call(member: string, node: string, { text, stream }: Completion): ProviderCall {
-    const behaviour = this.behaviours.find((one) => appliesTo(one, member, node, text) && (stream || !one.onlyInStreams));
+    if (!this.#isWithinLimit(providerOf(member))) return { member, gave: 429 };
+    const behaviour = this.behaviours.find(
+      (one) => appliesTo(one, member, node, text) && (stream || !one.onlyInStreams) && !this.#hasEnded(one),
+    );
     if (behaviour === undefined) return { member, gave: 'right' };
+    if (!this.#firstMatchMs.has(behaviour)) this.#firstMatchMs.set(behaviour, now());
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
     const { afterCalls = 0, times = Number.POSITIVE_INFINITY, gives, takesMs } = behaviour;

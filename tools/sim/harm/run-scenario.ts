@@ -57,10 +57,13 @@ export async function runScenario(scenario: Scenario): Promise<Outcome> {
   const cluster = withPermissions(await clusterOf(scenario), allow);
   const selected = { checks: allChecks, quick };
   const timeoutMs = options.timeoutMs ?? (await plannedTimeout(cluster, selected));
-  const { result, endMs, chats } = await besideTraffic(scenario, () => runChecks({ ...options, cluster, quick, timeoutMs, seed: 'sim' }));
+  const warnings: string[] = [];
+  const runOptions = { ...options, cluster, quick, timeoutMs, seed: 'sim', onWarning: (text: string) => warnings.push(text) };
+  const { result, endMs, chats } = await besideTraffic(scenario, () => runChecks(runOptions));
   const withoutGate = await besideTraffic(scenario, () => until(endMs));
   const { document, view } = result;
   const gateChats = chats.filter(({ from }) => from === 'gate');
+  const plan = planDocument(cluster, selected);
   return {
     exitCode: document.exitCode,
     findings: document.findings,
@@ -68,7 +71,9 @@ export async function runScenario(scenario: Scenario): Promise<Outcome> {
     results: view.cases,
     record: view.record,
     seconds: (endMs - GATE_START_MS) / 1000,
-    plannedChats: planDocument(cluster, selected).usual.completions,
+    warnings,
+    plannedChats: plan.usual.completions,
+    plannedPace: plan.pace,
     gateChats,
     calls: gateChats.flatMap(({ calls }) => calls),
     cooldowns: uniq(chats.flatMap(({ cooldowns }) => cooldowns)),

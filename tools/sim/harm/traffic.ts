@@ -26,11 +26,11 @@ export async function sendTraffic(cluster: SharedCluster, gate: Promise<unknown>
   const senders = applications.map((application, index) => ({ ...application, send: senderOf(cluster, application, index) }));
   const requests: Promise<unknown>[] = [];
   let endMs = Number.POSITIVE_INFINITY;
-  const loops = senders.map(async ({ everyMs, send }, index) => {
+  const loops = senders.map(async ({ everyMs, isSteady, send }, index) => {
     const random = randomOf(seed, 2 + index);
     while (everyMs !== undefined && now() <= endMs) {
       requests.push(send());
-      await until(now() + 1 + 2 * everyMs * random());
+      await until(now() + 1 + (isSteady ? everyMs : 2 * everyMs * random()));
     }
   });
   await gate.finally(() => {
@@ -38,8 +38,11 @@ export async function sendTraffic(cluster: SharedCluster, gate: Promise<unknown>
   });
   await Promise.all(loops);
   await Promise.all(requests);
-  for (const { send, model, nodes = nodeIdsOf(cluster.scenario) } of senders) {
+  for (const { send, model, isSteady, everyMs = 0, nodes = nodeIdsOf(cluster.scenario) } of senders) {
     const total = nodes.length * LATER_REQUESTS_PER_NODE[isRoute(model) ? 'route' : 'direct'];
-    for (let count = 0; count < total; count++) await send();
+    for (let count = 0; count < total; count++) {
+      await send();
+      if (isSteady) await until(now() + everyMs);
+    }
   }
 }
