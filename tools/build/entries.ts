@@ -26,7 +26,7 @@ export const ENTRIES_BY_FOLDER: Readonly<Record<string, Entries>> = {
     runs: 'public/runs',
     'vitest/index': 'vitest/index',
     'vitest/global-setup-entry': 'vitest/plugin/global-setup-entry',
-    'vitest/runner-entry': 'vitest/plugin/runner-entry',
+    'vitest/runner-entry': 'vitest/runner-entry',
     'vitest/suite-entry': 'vitest/suite-entry',
     'vitest/spec-file-entry': 'vitest/plugin/spec-file-entry',
   },

@@ -13,9 +13,9 @@ import { filterNotices } from '../../../packages/aisbf-check/src/vitest/plugin/n
 import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/vitest/plugin/options.js';
 import { CANCEL, type RunJob, type RunnerRequest } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
 import { runScopeOf } from '../../../packages/aisbf-check/src/vitest/plugin/run-scope.js';
-import { RunnerProcess } from '../../../packages/aisbf-check/src/vitest/plugin/runner-process.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { createRetry } from '../../../packages/aisbf-check/src/vitest/retries.js';
+import { RunnerProcess } from '../../../packages/aisbf-check/src/vitest/runner-process.js';
 import { runSpecs as assessSpecs, type Respond, startCluster } from '../../probe/specs/scripted-cluster.js';
 
 afterEach(() => {
@@ -208,7 +208,7 @@ test('the runner replies to each request after its run, and not to a cancellatio
   const realProcess = process;
   vi.stubGlobal('process', new Proxy(realProcess, { get: (_, key) => Reflect.get(key in channel ? channel : realProcess, key) }));
   using _restore = { [Symbol.dispose]: () => void vi.unstubAllGlobals() };
-  await import('../../../packages/aisbf-check/src/vitest/plugin/runner-entry.js');
+  await import('../../../packages/aisbf-check/src/vitest/runner-entry.js');
   const tests: RunnerRequest = { type: 'tests', file, deselectedTags: [] };
   for (const message of [tests, { type: 'run', job }, tests, { type: 'retry', cases: [], retryNumber: 1 }, CANCEL])
     await listeners.get('message')?.(message);

@@ -1,7 +1,15 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { packageFolder } from '../../model/package-info.js';
-import { CANCEL, type Reply, type RunJob, type RunnerMessage, type RunnerRequest, type RunUpdate, type WorkerRequest } from './protocol.js';
+import { packageFolder } from '../model/package-info.js';
+import {
+  CANCEL,
+  type Reply,
+  type RunJob,
+  type RunnerMessage,
+  type RunnerRequest,
+  type RunUpdate,
+  type WorkerRequest,
+} from './plugin/protocol.js';
 
 const STDERR_FD = 2;
 

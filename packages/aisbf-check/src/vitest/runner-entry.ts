@@ -1,10 +1,10 @@
 // Our Vitest plugin starts this module as a separate process, which probes the cluster with the user's specs. Vitest exits at once on a
 // signal, but a separate process can still clean up its test data.
 import { omit } from 'es-toolkit';
-import { errorReply } from './error-reply.js';
-import { CANCEL, type Reply, type RunnerMessage, type RunnerRequest } from './protocol.js';
-import type { SpecRun } from './run-report.js';
-import { runSpecs } from './spec-run.js';
+import { errorReply } from './plugin/error-reply.js';
+import { CANCEL, type Reply, type RunnerMessage, type RunnerRequest } from './plugin/protocol.js';
+import type { SpecRun } from './plugin/run-report.js';
+import { runSpecs } from './plugin/spec-run.js';
 
 const controller = new AbortController();
 let run: SpecRun | undefined;
