@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
+import { startForwardProxy } from '../../support/forward-proxy.js';
 import { startCollector, startGrpcCollector } from './otlp-collector.js';
 import { type ExportedSpan, KIND, STATUS, spansIn } from './otlp-spans.js';
 
@@ -132,6 +133,20 @@ test('sends a trace over gRPC', async () => {
   const { stderr } = await workspace.runWith(env, 'judge', STORED, '--report', 'otlp');
   expect(stderr).toContain(`Sent ${collector.spans.length} spans to ${collector.url}: trace `);
   expect(runSpanOf(collector.spans).name).toBe('run released-nodes');
+});
+
+test.for(['http/protobuf', 'grpc'])('over %s, only a collector that is not on loopback is reached through the proxy', async (protocol) => {
+  await using collector = await (protocol === 'grpc' ? startGrpcCollector() : startCollector());
+  await using proxy = await startForwardProxy({ hosts: { 'otel.test:4317': Number(new URL(collector.url).port) }, login: 'me:p@ss' });
+  const proxyUrl = proxy.url.replace('//', '//me:p%40ss@');
+  async function send(endpoint: string, variable: string): Promise<string> {
+    const env = { [variable]: proxyUrl, OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_EXPORTER_OTLP_PROTOCOL: protocol };
+    return (await workspace.runWith(env, 'judge', STORED, '--report', 'otlp')).stderr;
+  }
+  expect(await send(collector.url, 'http_proxy')).toMatch(/Sent \d+ spans/);
+  expect(proxy.requests).toEqual([]);
+  expect(await send('http://otel.test:4317', 'HTTP_PROXY')).toMatch(/Sent \d+ spans/);
+  expect(proxy.requests).toContain('CONNECT otel.test:4317');
 });
 
 test('traces database queries, canary rows and chats without values, prompts or responses', async () => {
