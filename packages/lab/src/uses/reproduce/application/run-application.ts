@@ -1,4 +1,6 @@
 import { MARKER_IN_JSON } from 'aisbf-check/runs';
+import { withoutMsw } from 'fake-aisbf/net';
+import { Agent, fetch } from 'undici';
 import { startLab } from '../../../api/start-lab.js';
 import type { Lab } from '../../../model/lab.js';
 import type { LabOptions } from '../../../model/lab-options.js';
@@ -19,12 +21,16 @@ export interface ApplicationRun {
 export const failuresIn = ({ results }: Pick<ApplicationRun, 'results'>): readonly ApplicationResult[] =>
   results.filter(({ failure }) => failure !== null);
 
+/** The global dispatcher of the process may be a proxy or a mock. */
+const dispatcher = new Agent();
+
 async function sendToBalancer(lab: Lab, request: ApplicationRequest, signal: AbortSignal): Promise<readonly ApplicationResult[]> {
   const { identity, method, path, headers, json, text, expected, timeoutMs, chatsPerRound = 1 } = request;
   const { baseURL, apiKey } = lab.clientOptions(identity);
   const send = (): Promise<Response> =>
     fetch(`${new URL(baseURL).origin}${path}`, {
       method,
+      dispatcher,
       headers: { ...(identity !== undefined && { authorization: `Bearer ${apiKey}` }), ...headers },
       body:
         json === undefined ? (text ?? null) : JSON.stringify(json).split(MARKER_IN_JSON).join(JSON.stringify(cacheBypass()).slice(1, -1)),
@@ -33,7 +39,7 @@ async function sendToBalancer(lab: Lab, request: ApplicationRequest, signal: Abo
     });
   const results: ApplicationResult[] = [];
   const count = Math.max(MIN_REQUESTS_PER_NODE, chatsPerRound) * lab.nodes.length;
-  while (results.length < count && !signal.aborted) results.push(await resultOf(send, expected));
+  while (results.length < count && !signal.aborted) results.push(await resultOf(() => withoutMsw(send), expected));
   return results;
 }
 
