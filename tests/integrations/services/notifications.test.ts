@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { createInterface } from 'node:readline';
 import { notifySecrets, Redactor, Secret, startTimeLimit } from 'aisbf-check/runs';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
@@ -324,6 +325,36 @@ describe('a mail server', () => {
     });
     expect(await sendNotifications(emailAt(`smtp://me:wrong@${host}`), [finding, another])).toContain('Failed to send 2 messages');
     expect(logins).toBe(1);
+  });
+
+  test('gets the mail of a local user, and no invalid address', async () => {
+    const lines: string[] = [];
+    // The library's server rejects every address without a host, which a machine's own mail server takes.
+    const server = createServer((socket) => {
+      socket.write('220 ready\r\n');
+      createInterface({ input: socket })
+        .on('error', () => socket.destroy())
+        .on('line', (line) => {
+          const isInMessage = lines.includes('DATA') && !lines.includes('.') && line !== '.';
+          lines.push(line);
+          if (!isInMessage) socket.write(line === 'DATA' ? '354 go on\r\n' : '250 ok\r\n');
+        });
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const smtp = secret(`smtp://127.0.0.1:${portOf(server.address())}`);
+    const email = { smtp, from: 'checks', to: ['root', 'On call', 'Ops <ops@example.test>, b@example.test'] };
+    expect(await sendNotifications({ email }, [finding])).toMatch(
+      /^Failed to send mail to On call: it is not a mail address.*\n1 message sent/,
+    );
+    expect(lines.filter((line) => /^(MAIL|RCPT|From)/.test(line))).toEqual([
+      'MAIL FROM:<checks>',
+      ...['root', 'ops@example.test', 'b@example.test'].map((address) => `RCPT TO:<${address}>`),
+      expect.stringMatching(/^From: <?checks@/),
+    ]);
+    expect(await sendNotifications({ email: { ...email, from: 'AISBF check' } }, [finding, another])).toContain(
+      'Please correct notify.email',
+    );
   });
 
   test('that rejects one recipient: it is named once, and the others get their mail', async () => {

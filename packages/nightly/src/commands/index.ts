@@ -1,5 +1,7 @@
 import type { CommandKit, Complaint } from 'aisbf-check/commands';
+import type { Cluster } from 'aisbf-check/runs';
 import type { Command } from 'commander';
+import { mailComplaints } from '../alerts/channels/mail-addresses.js';
 import { fleetCommand } from './fleet.js';
 import { historyCommand } from './history.js';
 import { nightlyCommand } from './nightly.js';
@@ -12,4 +14,4 @@ export const commands = (kit: CommandKit): readonly Command[] => [
   watchCommand(kit),
 ];
 
-export const examine = async (): Promise<readonly Complaint[]> => [];
+export const examine = (cluster?: Cluster): Promise<readonly Complaint[]> => mailComplaints(cluster?.notify);

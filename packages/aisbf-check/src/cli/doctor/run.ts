@@ -1,6 +1,7 @@
 import satisfies from 'semver/functions/satisfies.js';
 import { loadOwnChecks } from '../../checks/own/load-own-checks.js';
 import { allChecks } from '../../checks/registry.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
 import { CLUSTER_VARIABLE } from '../../cluster-file/find-cluster-file.js';
 import { findFileToTest } from '../../cluster-file/inside-lab.js';
 import { loadClusterFile } from '../../cluster-file/load.js';
@@ -53,6 +54,17 @@ async function checkLabPrerequisites({ cwd }: Io): Promise<readonly Complaint[]>
   }
 }
 
+/** The package that sends alerts knows which addresses it can use. Without it, nothing reads `notify`. */
+async function checkNotify(cluster: Cluster, { cwd }: Io): Promise<readonly Complaint[]> {
+  if (cluster.notify === undefined) return [];
+  try {
+    return (await (await loadCommandPackage('nightly', cwd, 'doctor'))?.examine(cluster)) ?? [];
+  } catch (error) {
+    if (!(error instanceof NotInstalled)) throw error;
+    return [];
+  }
+}
+
 async function findOptionalClusterFile(options: DoctorOptions, io: Io): Promise<string | undefined> {
   try {
     return await findFileToTest({ option: options.cluster, env: io.env, cwd: io.cwd });
@@ -93,6 +105,7 @@ async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Co
     ...customChecks.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
     ...(await specComplaints(cluster, file, io.cwd)),
     ...proxyComplaints(cluster, io.env),
+    ...(await checkNotify(cluster, io)),
     ...(interrupt.signal.aborted ? [INTERRUPTED] : examined),
   ];
 }

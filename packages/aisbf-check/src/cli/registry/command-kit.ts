@@ -1,4 +1,5 @@
 import type { Command, InvalidArgumentError, Option } from 'commander';
+import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Complaint } from '../doctor/complaint.js';
 import type { Io } from '../process/io.js';
 
@@ -16,6 +17,6 @@ export interface CommandKit {
 /** The interface of a package that adds commands to `aisbf-check`. */
 export interface CommandPackage {
   commands(kit: CommandKit): readonly Command[];
-  /** Checks the prerequisites of these commands on this machine, for `aisbf-check doctor`. */
-  examine(): Promise<readonly Complaint[]>;
+  /** Checks the prerequisites of these commands on this machine or in the cluster file, for `aisbf-check doctor`. */
+  examine(cluster?: Cluster): Promise<readonly Complaint[]>;
 }
