@@ -41,7 +41,11 @@ async function load(options: CliOptions, plugins = plugin(), projects?: (root: s
     vi.unstubAllEnvs();
     process.exitCode = exitCode;
   });
-  return { vitest, project: vitest.getRootProject(), folder, read, write, node, printed: () => String(stderr.read() ?? '') };
+  function printed(): string {
+    const chunk = stderr.read();
+    return chunk === null ? '' : `${chunk}${printed()}`;
+  }
+  return { vitest, project: vitest.getRootProject(), folder, read, write, node, printed };
 }
 
 test('a filtered run sends only the selected specs, and reports their finding and their lines', async () => {
@@ -87,6 +91,39 @@ test('an excluded spec file is a warning, and a second plugin in one project is 
   expect(printed()).toBe("Warning: the tests in b.yaml are not run, because Vitest's option exclude matches them.\n");
   expect(project.config.tags).toEqual([]);
   expect(() => setupWarnings(project, '', new Set())).toThrow('a project has it twice');
+});
+
+const EXCLUDED = "Failed to run the tests in b.yaml: Vitest's option exclude matches them (b.*).";
+const excluding = (root: string) => ({ root, plugins: plugin(), test: { name: 'unit', exclude: ['**/node_modules/**', 'b.*'] } });
+
+/** Runs Vitest as its command does, on specs that pass. */
+async function start(filters: string[], ...settings: Parameters<typeof load>) {
+  const { vitest, write, printed } = await load(...settings);
+  for (const name of ['a', 'b']) await write(`${name}.yaml`, `- { name: ${name}, request: GET / }`);
+  await vitest.start(filters);
+  return { exitCode: process.exitCode ?? 0, printed: printed() };
+}
+
+test('a run without a filter fails if no project runs a spec file, and names the pattern', async () => {
+  expect(await start([], {}, [], (root) => [excluding(root)])).toEqual({ exitCode: 1, printed: expect.stringContaining(EXCLUDED) });
+});
+
+test.for<[string, string[], CliOptions, boolean]>([
+  ['a file', ['a.yaml'], {}, false],
+  ['--project', [], { project: 'unit' }, false],
+  ['-t', [], { testNamePattern: 'a' }, false],
+  ['--exclude', [], { cliExclude: ['other'] }, false],
+  ['another project that runs it', [], {}, true],
+])('an excluded spec file fails no run with %s', async ([, filters, options, hasOther]) => {
+  const other = (root: string) => ({ root, plugins: plugin({ failOn: 'error' }), test: { name: 'specs' } });
+  const result = await start(filters, options, [], (root) => [excluding(root), ...(hasOther ? [other(root)] : [])]);
+  expect(result).toEqual({ exitCode: 0, printed: expect.not.stringContaining('Failed to') });
+});
+
+test('the option repeats gives one warning, also with two projects', async () => {
+  const projects = (root: string) => ['a', 'b'].map((name) => ({ root, plugins: plugin({ record: name }), test: { name, repeats: 5 } }));
+  expect((await load({}, [], projects)).printed()).toMatch(/^Warning: specs are sent once, .* repeats .*"passes: 5 of 5"\.\n$/);
+  expect((await load({})).printed()).toBe('');
 });
 
 test('two projects with the same settings get a warning, and a project without the plugin is fine', async () => {

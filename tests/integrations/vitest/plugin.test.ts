@@ -188,6 +188,20 @@ test('watch mode runs saved specs, but neither it nor a retry calls a provider t
   expect(calls('alpha')).toBe(failedCalls);
 });
 
+test('under --repeats, clusterTests warns once and claims no repeat', async () => {
+  const source = "import { clusterTests } from 'aisbf-check/vitest';\nawait clusterTests({ checks: ['specs'] });";
+  const project = await projectWith(await startNodes(GOOD), {
+    'vitest.config.mjs': PLAIN_CONFIG,
+    'specs/a.yaml': COLOURS,
+    'a.test.mjs': source,
+    'b.test.mjs': source,
+  });
+  const { all } = await project.vitest('run', '--repeats=5', '--reporter=verbose');
+  expect(all.match(/specs are sent once/g), all).toHaveLength(1);
+  expect(all).toContain('✓ a.test.mjs');
+  expect(all).not.toContain('repeat x');
+});
+
 test('cleanup steps run after Ctrl-C', async () => {
   const nodes = await startNodes({ silentOn: '/wait', pages: { '/things': {} } });
   const testUser = `  - { id: probe, kind: user, username: probe, harness: true, token: "\${TINY_TOKEN}" }\n`;

@@ -7,6 +7,7 @@ import { RECORDS_FOLDER } from '../../record/file-name.js';
 import { RunnerProcess } from '../runner-process.js';
 import { sessionFolder } from '../session-folder.js';
 import { validateOptions } from '../validate-options.js';
+import { excludedFilesError } from './excluded-files.js';
 import { mergeAnnotations } from './github-annotations.js';
 import { addJUnitPositions } from './junit-positions.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
@@ -66,7 +67,15 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   listByLoading(vitest);
   mergeAnnotations(vitest.logger);
   const start = vitest.start.bind(vitest);
-  vitest.start = async (filters) => start(await specFiles.widenFilters(filters));
+  vitest.start = async (filters) => {
+    const result = await start(await specFiles.widenFilters(filters));
+    const error = filters?.length || vitest.config.watch ? undefined : await excludedFilesError(project, specFiles.all);
+    if (error !== undefined) {
+      printMessage(error);
+      process.exitCode ||= 1;
+    }
+    return result;
+  };
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
   const selectedFiles = new SelectedFiles(context, specFiles.all, () => specFiles.readFilesWithChats());
