@@ -27,7 +27,6 @@ export const ENTRIES_BY_FOLDER: Readonly<Record<string, Entries>> = {
     'vitest/index': 'vitest/index',
     'vitest/global-setup-entry': 'vitest/plugin/global-setup-entry',
     'vitest/runner-entry': 'vitest/runner-entry',
-    'vitest/suite-entry': 'vitest/suite-entry',
     'vitest/spec-file-entry': 'vitest/plugin/spec-file-entry',
   },
   lab: {

@@ -11,7 +11,7 @@ import { checkTest, unshownVerdictTests } from '../../../packages/aisbf-check/sr
 import { errorReply } from '../../../packages/aisbf-check/src/vitest/plugin/error-reply.js';
 import { filterNotices } from '../../../packages/aisbf-check/src/vitest/plugin/notices.js';
 import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/vitest/plugin/options.js';
-import { CANCEL, type RunJob, type RunnerRequest } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
+import type { Cancellation, RunJob, RunnerRequest } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
 import { runScopeOf } from '../../../packages/aisbf-check/src/vitest/plugin/run-scope.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { createRetry } from '../../../packages/aisbf-check/src/vitest/retries.js';
@@ -27,6 +27,7 @@ afterEach(() => {
 const SPECS = '- { name: a, request: GET /a }\n- { name: b, request: GET /b }';
 const CHAT = '- { name: a, as: ops, chat: { model: p/m, prompt: hi } }';
 const ROUTE = 'routes: [{ id: chat, model: p/m, identities: [ops] }]';
+const CANCEL: Cancellation = { type: 'cancel', reason: 'Vitest has cancelled the run' };
 const { signal } = new AbortController();
 
 interface Setup extends AisbfCheckOptions {
@@ -224,7 +225,7 @@ test('a runner can be cancelled and closed, and requests after its exit get an e
   const child = Object.assign(new ChildProcess(), { connected: true, send: vi.fn(), disconnect: vi.fn() });
   vi.spyOn(childProcess, 'fork').mockReturnValue(child);
   syncBuiltinESMExports();
-  const runner = new RunnerProcess((await aJob()).job, { cwd: '.', env: {} });
+  const runner = new RunnerProcess({ type: 'run', job: (await aJob()).job }, { cwd: '.', env: {} });
   runner.cancel();
   expect(child.send).toHaveBeenLastCalledWith(CANCEL);
   child.emit('message', { type: 'run', notices: [] });

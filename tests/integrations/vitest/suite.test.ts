@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,12 +11,12 @@ import { z } from 'zod';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
-import { needsChildProcess } from '../../../packages/aisbf-check/src/vitest/child-run.js';
 import type { SuiteOptions } from '../../../packages/aisbf-check/src/vitest/options.js';
 import { planSuite } from '../../../packages/aisbf-check/src/vitest/suite-plan.js';
 import { runForSuite } from '../../../packages/aisbf-check/src/vitest/suite-run.js';
 import { testNodes } from '../../../packages/aisbf-check/src/vitest/test-nodes.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { startCluster } from '../../probe/specs/scripted-cluster.js';
 import { certificateFor } from '../../support/certificates.js';
 import { PLAIN_CONFIG } from './project.js';
 
@@ -121,7 +121,7 @@ test('a request of a test carries the token, is recorded without it, and changes
   expect(responses[0]?.json()).toEqual({ status: 'ok' });
   expect(await nodes[0]?.request('/mine')).toMatchObject({ status: 401 });
   await expect(nodes[0]?.request('POST /mine')).rejects.toThrow('runs only as the dedicated test user');
-  await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow('the nearest is "ops"');
+  await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow('did you mean ops?');
   const record = await readRecord(path);
   expect(record.observations.at(-1)?.question).toMatchObject({ path: '/mine' });
   expect(record.ended?.spent.requests).toBe(countRequests());
@@ -213,11 +213,15 @@ test('a run with mutates trusts the authorities that the test file has set', asy
   expect(requests).toBeGreaterThan(0);
 });
 
-test('only a run with mutates, JSON options and built-in checks gets a process of its own', async () => {
-  const needsOne = async (options: SuiteOptions<string>) =>
-    needsChildProcess(await planSuite({ cluster: join(folder, 'aisbf-check.yaml'), env: { TINY_TOKEN }, allow: ['mutates'], ...options }));
-  expect([await needsOne({}), await needsOne({ allow: ['spends'] }), await needsOne({ onEvent() {} })]).toEqual([true, false, false]);
-  await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
-  await cp(join(root, 'docs/examples/checks'), join(folder, 'checks'), { recursive: true });
-  expect(await needsOne({})).toBe(false);
+test('a plain GET neither freezes a real user nor gives a token to a provider', async () => {
+  const { cluster, env, received } = await startCluster('- { name: a, request: GET / }', () => ({}), { nodeIds: ['n1'] });
+  const { request } = (await call('a', { cluster, env, checks: ['specs'], run: 'own' })).nodes[0] ?? expect.unreachable();
+  const [listing, forwarded] = ['/api/u/alice/models', '/api/v1/files?provider=beta'];
+  const sent = () => received.map(({ url }) => url).filter((url) => url === listing || url === forwarded);
+  await expect(request(listing, { as: 'alice' })).rejects.toThrow('mayFreezeConfig');
+  await expect(request(forwarded, { as: 'ops' })).rejects.toThrow('mayForwardToken');
+  expect(sent()).toEqual([]);
+  expect(await request(listing, { as: 'alice', mayFreezeConfig: true })).toMatchObject({ status: 200 });
+  expect(await request('/api/u/probe/models', { as: 'probe' })).toMatchObject({ status: 200 });
+  expect(sent()).toEqual([listing]);
 });

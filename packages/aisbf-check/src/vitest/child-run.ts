@@ -1,54 +1,60 @@
-// Vitest 5 kills its workers as soon as it gets a signal. So a run that writes test data needs a process of its own to remove it.
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
 import { getCACertificates } from 'node:tls';
-import { isJSONValue, noop } from 'es-toolkit';
+import { omit } from 'es-toolkit';
 import { allChecks } from '../checks/registry.js';
-import { omitUndefined } from '../model/omit-undefined.js';
-import { packageFolder } from '../model/package-info.js';
+import { messageOf } from '../model/is-error.js';
 import type { RunEvent } from '../record/events.js';
-import type { SuiteOptions } from './options.js';
-import type { SuitePlan } from './suite-plan.js';
+import { assess } from '../run/assess.js';
+import { type RunChecksResult, recordOf } from '../run/run-checks.js';
+import { CALLBACKS, type Callback, type ChildJob } from './child-job.js';
+import { describeCheck, serveChecks } from './remote-checks.js';
+import { RunnerProcess } from './runner-process.js';
+import type { SessionRunOptions } from './session-run.js';
 
-export interface ChildJob {
-  readonly options: SuiteOptions<string>;
-  readonly folder: string;
-  /** The test file or an option of Node.js may have changed which authorities the worker trusts. */
-  readonly authorities: readonly string[];
+function jobOf(folder: string, options: SessionRunOptions): ChildJob {
+  const { checks = allChecks, baseline, env } = options;
+  return {
+    folder,
+    options: { ...omit(options, [...CALLBACKS, 'checks', 'baseline', 'signal', 'cancellation']), env: env && { ...env } },
+    checks: checks.map(describeCheck),
+    callbacks: CALLBACKS.filter((name) => name === 'onEvent' || options[name] !== undefined),
+    baseline: baseline && { name: baseline.name, findings: baseline.findings, record: baseline.view?.record },
+    authorities: getCACertificates(),
+  };
 }
 
-export type ChildMessage =
-  | { readonly type: 'event'; readonly event: RunEvent }
-  | { readonly type: 'warning'; readonly text: string }
-  | { readonly type: 'end'; readonly error: string | undefined };
-
-/** Only JSON can leave this process. A team's own check stays too, because a second copy of its module may have other values. */
-export const needsChildProcess = ({ subject, options }: SuitePlan): boolean =>
-  subject.cluster.allow.includes('mutates') &&
-  subject.checks.every((check) => allChecks.includes(check)) &&
-  isJSONValue(omitUndefined({ ...options, env: undefined }));
-
-/** Returns the events of the run's record. */
-export async function probeInChildProcess(
-  { options, runOptions }: SuitePlan,
-  folder: string,
-  cancellation: AbortSignal,
-): Promise<readonly RunEvent[]> {
-  const child = fork(join(packageFolder(), 'dist', 'vitest', 'suite-entry.js'), { execArgv: [] });
+/**
+ * Does what `runInSession` does, but a runner process sends the probes. Vitest 5 kills its workers as soon as it gets a signal, and that process
+ * can still remove its test data. Callbacks, signals and own checks stay in this process.
+ */
+export async function runInChildProcess(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
+  const { checks = allChecks, now = new Date(), failOn, baseline } = options;
   const events: RunEvent[] = [];
-  let error: string | undefined = 'Failed to test the cluster: the process that probes it ended early. Please run it again.';
-  child.on('message', (message: ChildMessage) => {
-    if (message.type === 'event') events.push(message.event);
-    else if (message.type === 'warning') runOptions.onWarning?.(message.text);
-    else error = message.error;
-  });
-  const job: ChildJob = { options: { ...options, env: options.env && { ...options.env } }, folder, authorities: getCACertificates() };
-  child.send(job);
-  const cancel = (): void => void child.send('cancel', noop);
-  if (cancellation.aborted) cancel();
-  cancellation.addEventListener('abort', cancel);
-  await once(child, 'close').finally(() => cancellation.removeEventListener('abort', cancel));
-  if (error !== undefined) throw new Error(error);
-  return events;
+  const callbacks = {
+    ...options,
+    onEvent(event: RunEvent): void {
+      events.push(event);
+      options.onEvent?.(event);
+    },
+  };
+  const failure = new AbortController();
+  function onCallback({ name, args }: Callback): void {
+    const callback = callbacks[name];
+    try {
+      if (callback !== undefined) Reflect.apply(callback, undefined, args);
+    } catch (error) {
+      failure.abort(error);
+    }
+  }
+  const runner = new RunnerProcess({ type: 'probe', job: jobOf(folder, options) }, { onCallback, onCall: serveChecks(checks) });
+  const signal = AbortSignal.any([failure.signal, options.signal, options.cancellation].filter((given) => given !== undefined));
+  const cancel = (): void => runner.cancel(messageOf(signal.reason));
+  if (signal.aborted) cancel();
+  signal.addEventListener('abort', cancel);
+  const reply = await runner.started;
+  signal.removeEventListener('abort', cancel);
+  runner.close();
+  failure.signal.throwIfAborted();
+  if (reply.type === 'error') throw new Error(reply.error.message);
+  const recordPath = reply.type === 'probe' ? reply.recordPath : undefined;
+  return { ...assess(recordOf(events, recordPath), checks, { now, recordPath, failOn, baseline }), recordPath };
 }

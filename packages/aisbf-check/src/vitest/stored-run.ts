@@ -47,11 +47,7 @@ export class StoredRun {
 
   /** Reads the stored run, if there is one. It excludes the requests that tests sent later, so that every file gets the same diagnosis. */
   async read(): Promise<RunRecord | undefined> {
-    return existsSync(this.#recordPath) ? this.readSaved() : undefined;
-  }
-
-  readSaved(): Promise<RunRecord> {
-    return readRecord(this.#recordPath);
+    return existsSync(this.#recordPath) ? readRecord(this.#recordPath) : undefined;
   }
 
   saveRecord(events: readonly RunEvent[]): void {

@@ -7,7 +7,6 @@ import { type CheckObject, SUITE_OPTION_RULES, type SuiteOptions, sharesRun } fr
 import { validateOptions } from './validate-options.js';
 
 export interface SuitePlan {
-  readonly options: SuiteOptions<string>;
   readonly subject: Subject;
   readonly runOptions: RunChecksOptions;
   readonly filters: Selection;
@@ -49,5 +48,5 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   const runOptions = { ...probeOptions, ...subject };
   const checkFilter = selectedChecks === undefined ? {} : { check: selectedChecks.map(({ id }) => id) };
   const filters = { ...selectionOf(baseOptions), ...checkFilter };
-  return { options, subject, runOptions, filters, isShared };
+  return { subject, runOptions, filters, isShared };
 }

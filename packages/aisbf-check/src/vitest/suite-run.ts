@@ -3,7 +3,7 @@ import type { RunEvent, RunRecord } from '../record/events.js';
 import { assess } from '../run/assess.js';
 import { type RunChecksResult, selectionOf } from '../run/run-checks.js';
 import { secretsOf } from '../runner/transports/tokens.js';
-import { needsChildProcess, probeInChildProcess } from './child-run.js';
+import { runInChildProcess } from './child-run.js';
 import { errorOf } from './end-test.js';
 import type { OnRerun } from './options.js';
 import { followUpOptions, OF_VITEST, runInSession, type SessionRunOptions } from './session-run.js';
@@ -53,25 +53,26 @@ async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say 
   return record;
 }
 
-async function probeHere({ subject, runOptions }: SuitePlan, { folder, cancellation }: Call) {
+/** A run that may write test data leaves the worker, so that it can remove that data after Ctrl-C. */
+export const runWhereItCanCleanUp: typeof runInSession = (folder, options) =>
+  options.cluster.allow.includes('mutates') ? runInChildProcess(folder, options) : runInSession(folder, options);
+
+async function probeAndStore(
+  { subject, runOptions }: SuitePlan,
+  stored: StoredRun,
+  { folder, cancellation }: Call,
+): Promise<RunChecksResult> {
   const events: RunEvent[] = [];
   const onEvent = (event: RunEvent): void => {
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  return { events, result: await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, ...OF_VITEST }) };
-}
-
-async function probeAndStore(plan: SuitePlan, stored: StoredRun, call: Call): Promise<RunChecksResult> {
-  const { folder, cancellation } = call;
-  const { events, result } = needsChildProcess(plan)
-    ? { events: await probeInChildProcess(plan, folder, cancellation), result: undefined }
-    : await probeHere(plan, call);
+  const result = await runWhereItCanCleanUp(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, ...OF_VITEST });
   // A cancelled run is not stored, so that no other file and no re-run judges it.
   if (cancellation.aborted)
     throw errorOf({ state: 'broken', message: 'Failed to test the cluster: the run was cancelled. Please run it again.' });
   stored.saveRecord(events);
-  return result ?? assessStoredRecord(await stored.readSaved(), plan);
+  return result;
 }
 
 function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePlan): RunChecksResult {
@@ -98,12 +99,12 @@ export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
 export function runFollowUp(
   { subject, runOptions }: SuitePlan,
   { result: { view }, stored, folder }: SuiteRun,
-  adjustOptions: (options: SessionRunOptions) => SessionRunOptions,
+  send: (folder: string, options: SessionRunOptions) => Promise<RunChecksResult>,
 ): Promise<RunChecksResult> {
   return stored.locked(async () => {
     const spent = stored.totalSpent(view.record);
     const options = followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent);
-    const result = await runInSession(folder, adjustOptions(options));
+    const result = await send(folder, options);
     stored.appendRequests(view.record, result.view.record.observations, result.view.record.ended?.spent);
     return result;
   });

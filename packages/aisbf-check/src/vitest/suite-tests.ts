@@ -15,7 +15,7 @@ import { remarkNotices } from './remark-notices.js';
 import { createRetry } from './retries.js';
 import { nothingSentTests, skippedSpecNotices } from './skipped-specs.js';
 import type { SuitePlan } from './suite-plan.js';
-import { runFollowUp, type SuiteRun } from './suite-run.js';
+import { runFollowUp, runWhereItCanCleanUp, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
 
 /** @throws if all test files share the run, and the filters of this file select nothing */
@@ -35,7 +35,9 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   const mustRunOneOf = selected.some(({ test }) => test.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;
   const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true, mustRunOneOf });
   const retry = createRetry(outcomes, (cases) =>
-    runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases), cancellation: run.cancellation })),
+    runFollowUp(plan, run, (folder, options) =>
+      runWhereItCanCleanUp(folder, { ...options, checks: onlyCases(plan.subject.checks, cases), cancellation: run.cancellation }),
+    ),
   );
   for (const finding of findingTests(outcomes)) defineFindingTest(finding, retry);
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.

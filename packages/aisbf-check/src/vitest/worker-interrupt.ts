@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs';
-import { isMainThread } from 'node:worker_threads';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { LeftoverReporter } from '../run/leftover-reporter.js';
 import type { RunChecksOptions } from '../run/run-checks.js';
@@ -7,9 +6,6 @@ import { listenForSignals } from '../run/signals.js';
 
 /** Vitest sends SIGKILL to a worker 500 ms after SIGTERM, so leftover test data must be reported before that. */
 const REPORT_AFTER_SIGTERM_MS = 400;
-
-const THREAD_WARNING =
-  "Warning: a worker thread receives no signal, so Ctrl-C can leave test rows in the cluster. Please set Vitest's pool to 'forks'.\n";
 
 /** Writes directly to the terminal if possible. The worker's stderr is a pipe to Vitest, which exits at once on a signal. */
 function writeAfterInterrupt(text: string): void {
@@ -21,7 +17,7 @@ function writeAfterInterrupt(text: string): void {
 }
 
 /**
- * Runs `work` in a Vitest worker, and lets it remove its test data and send its resets if the worker gets a signal or Vitest exits. The worker then
+ * Runs `work` in a worker or a runner process, and lets it remove its test data and send its resets after a signal or Vitest's exit. The process then
  * ends, as it would have without this function.
  */
 export async function withCleanupOnInterrupt<T>(
@@ -30,7 +26,6 @@ export async function withCleanupOnInterrupt<T>(
 ): Promise<T> {
   // A run that only reads writes no test data, and owes no reset.
   if (!allow.includes('mutates') && !allow.includes('spends')) return work({});
-  if (!isMainThread && allow.includes('mutates')) process.stderr.write(THREAD_WARNING);
   const controller = new AbortController();
   const leftovers = new LeftoverReporter((text) => (controller.signal.aborted ? writeAfterInterrupt(text) : process.stderr.write(text)));
   const endWorker = (): void => {

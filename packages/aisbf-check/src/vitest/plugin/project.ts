@@ -107,7 +107,10 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       ...selectedFiles.current(),
       deselectedTags,
     };
-    const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() }, (update) => display.update(update));
+    const newRunner = new RunnerProcess(
+      { type: 'run', job },
+      { cwd: root, env: currentEnv(), onUpdate: (update) => display.update(update) },
+    );
     vitest.onCancel(() => newRunner.cancel());
     // Vitest calls no listener for an earlier cancellation, and lets a worker load the file that it has begun.
     if (Reflect.get(vitest, 'isCancelling') === true) newRunner.cancel();

@@ -1,4 +1,5 @@
 import type { CaseId } from '../../model/case-id.js';
+import type { Callback, ChildJob } from '../child-job.js';
 import type { CaseTest, FindingTest, Position, TestOutcome } from '../test-outcome.js';
 import type { AisbfCheckOptions } from './options.js';
 
@@ -87,7 +88,10 @@ export type WorkerRequest =
 /** The plugin answers `tags` itself, and passes other requests on to the runner. */
 export type PluginRequest = WorkerRequest | { readonly type: 'tags' };
 
-export type RunnerRequest = WorkerRequest | { readonly type: 'run'; readonly job: RunJob };
+/** The first request to a runner process. The plugin sends `run`, and `clusterTests` sends `probe`. */
+export type StartRequest = { readonly type: 'run'; readonly job: RunJob } | { readonly type: 'probe'; readonly job: ChildJob };
+
+export type RunnerRequest = WorkerRequest | StartRequest;
 
 export interface RunSummary {
   readonly notices: readonly string[];
@@ -107,14 +111,18 @@ export type RunUpdate =
   /** The lines to print if the run is interrupted now. */
   | { readonly kind: 'results'; readonly lines: readonly string[] };
 
-export type RunnerMessage = Reply | { readonly type: 'update'; readonly update: RunUpdate };
+export type RunnerMessage = Reply | { readonly type: 'update'; readonly update: RunUpdate } | ({ readonly type: 'callback' } & Callback);
 
 export type Reply =
   | { readonly type: 'tags'; readonly tagSets: readonly TagSet[] }
   | { readonly type: 'tests'; readonly tests: FileTests }
   | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }
   | ({ readonly type: 'run' } & RunSummary)
+  | { readonly type: 'probe'; readonly recordPath: string | undefined }
   | { readonly type: 'error'; readonly error: TestOutcome };
 
 /** The message that ends a run early. It gets no reply. */
-export const CANCEL = 'cancel';
+export interface Cancellation {
+  readonly type: 'cancel';
+  readonly reason: string;
+}
