@@ -1,3 +1,4 @@
+import { OF_VITEST } from '../../../packages/aisbf-check/src/vitest/session-run.js';
 import { afterAll, expect, test } from 'vitest';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
 import { drawBrokenCluster } from './wrong-greens.js';
@@ -23,11 +24,17 @@ test('the same clusters without their faults pass without a finding, with and wi
   expect(others).toEqual([]);
 });
 
-test("a gate without --quick does not exit with 0 if a plain client's declared request fails", async ({ annotate }) => {
+const RUNS = {
+  'a full gate': { quick: false },
+  'a quick gate': { quick: true },
+  "README's Vitest configuration": { quick: false, ...OF_VITEST },
+};
+
+test.for(Object.entries(RUNS))("%s does not exit with 0 if a plain client's declared request fails", async ([, options], { annotate }) => {
   const [failing, exempt, wronglyGreen]: [number[], number[], number[]] = [[], [], []];
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const { scenario, exemption } = drawBrokenCluster(seed);
-    const { exitCode, clientChats } = await simulator.run(scenario);
+    const { exitCode, clientChats } = await simulator.run({ ...scenario, options });
     if (clientChats.every(({ hasRightReply }) => hasRightReply)) continue;
     failing.push(seed);
     if (exemption !== undefined) exempt.push(seed);

@@ -13,7 +13,7 @@ export interface Drawn {
   readonly exemption: string | undefined;
 }
 
-/** Draws a cluster with one or two faults that last from before a gate without `--quick`. */
+/** Draws a cluster with one or two faults that last from before a gate. */
 export function drawBrokenCluster(seed: number): Drawn {
   const pick = pickerOf(randomOf(seed, 7));
   const nodes = pick(1, 2, 3, 3);
@@ -67,7 +67,6 @@ export function drawBrokenCluster(seed: number): Drawn {
     ...(form === 'autoselect' && { autoselects: { desk: ['shop', 'other'] } }),
     file: { ...(!hasToken && ONLY_USER), ...(form === 'routes' && { routes }) },
     applications: isBusy ? [{ model, everyMs: 3000 }] : [],
-    options: { quick: false },
     clientRequests: prompts.map((prompt) => ({ model, prompt, stream })),
   };
   const needsRepeats = stream || form === 'autoselect' || !hasToken;

@@ -20,7 +20,7 @@ type End<R> = Exclude<Repeat<R>, { readonly kind: 'reply' }>;
  */
 export function* takeEachTurn<R extends TestResult>(ctx: CheckContext, test: MemberTest<R>, node: string): Judging<End<R> | undefined> {
   const { nodes, position, repeat, passes } = test;
-  if (repeat === undefined || !(node === nodes[position % nodes.length] || (yield* leadsOn(test, node)))) return undefined;
+  if (repeat === undefined || !(node === nodes[position % nodes.length] || (yield* leadsOn(ctx, test, node)))) return undefined;
   const own = test.passedChatOn && (yield* test.passedChatOn(node));
   const undecided = new Map<string | undefined, readonly R[]>();
   const models = own === undefined ? [] : [reportedModelOf(exchangeOf(own, yield* observe(own)))];
