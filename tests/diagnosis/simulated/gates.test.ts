@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
+import { MECHANISMS } from '../../../tools/sim/mechanisms.js';
 
 const RUN_TOOL = fileURLToPath(new URL('../../../tools/run.mjs', import.meta.url));
 const simulate = (...args: readonly string[]) => execaNode(RUN_TOOL, ['sim', ...args], { all: true, reject: false });
@@ -22,4 +23,10 @@ test('on a busy cluster, optional tests give way to the time-out', async () => {
   const { all } = await simulate('--timeout', '6m', '--verbose', '880202');
   expect(all).toMatch(/^1 healthy: all right.*reached the time-out: 0/ms);
   expect(all).toMatch(/not tested: security and intermittent failures \(--timeout skipped \d+ tests\)/);
+});
+
+test('each mechanism of the runner has a seed whose gate is worse without it', async () => {
+  const { all, exitCode } = await simulate('--mechanisms');
+  expect(exitCode, all).toBe(0);
+  expect(all.match(/^without /gm)).toHaveLength(MECHANISMS.length);
 });
