@@ -132,8 +132,8 @@ test("reads an app user's routes only after a prompt that explains the effect, a
   expect(answers.user).toMatchObject({ role: 'admin' });
   expect(ofUsers(one.requests)).toContain('GET /api/u/alice/providers');
   expect(ofUsers(two.requests)).toEqual(new Set(['GET /api/u/alice/none/models']));
-  expect(read.seen.at(-1)).toContain('user-provider/home');
-  expect(read.seen.at(-1)).toContain('user-rotation/mine');
+  expect(read.seen.at(-2)).toContain('user-provider/home');
+  expect(read.seen.at(-2)).toContain('user-rotation/mine');
 });
 
 test('marks a dedicated test user in the file, and reads its routes without another prompt', async () => {

@@ -7,12 +7,15 @@ import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
 import type { Lab } from 'aisbf-check-lab';
 import { testWithLab } from 'aisbf-check-lab/vitest';
 import { afterAll, expect } from 'vitest';
+import { parse } from 'yaml';
 import { followSpecs } from '../../packages/lab/src/commands/follow-specs.js';
+import { labClusterText } from '../../packages/lab/src/team-files/cluster-file/lab-cluster-file.js';
 import { chatAs } from './client.js';
 
 const CLUSTER = `
 nodes: [{ id: eu-1, url: "http://eu-1.invalid" }, { id: eu-2, url: "http://eu-2.invalid" }]
 identities: [{ username: helpbot, role: admin, token: { file: no-such-file } }]
+limits: { chatsPerMinute: 1, maxAnswerTokens: 500 }
 specs:
   - specs/
   - { name: knows the warranty, as: helpbot, chat: { model: northwind/big, prompt: "Warranty?" }, expect: { content: { contains: 5 years } } }
@@ -101,4 +104,9 @@ test('the command follows changed and new specs, and keeps the rules of the scri
 
   await save('new.yaml', specOf('Where?', 'Vienna', 'contoso/small'));
   await expect.poll(() => logged).toContainEqual(expect.stringContaining('Please start the lab again.'));
+});
+
+test("a lab copies the team's limits, but not its pace", async ({ lab }) => {
+  const { limits } = parse(labClusterText(lab, { ...(await loadClusterWithoutSecrets(cluster)), path: cluster }, {}));
+  expect(limits).toEqual({ maxAnswerTokens: 500 });
 });

@@ -14,6 +14,7 @@ const ROUTE = 'rotation/shop';
 interface Options {
   readonly specs: readonly string[];
   readonly ms: number;
+  readonly chatsPerMinute?: number;
   readonly nodeKind: 'fake' | 'real';
   readonly entry: readonly Entry[];
   readonly checkout: readonly string[];
@@ -44,7 +45,7 @@ async function sendPlainly(lab: Lab, url: string, { chat }: Setup, specs: number
   }
 }
 
-function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, specs: number): object {
+function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, specs: number, chatsPerMinute?: number): object {
   const admin = { username: 'admin', role: 'admin', token: `\${ADMIN}` };
   return {
     nodes: lab.nodes.map(({ url }) => url),
@@ -52,12 +53,13 @@ function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, s
     identities: hasGlobalToken === false ? [admin] : [{ id: 'ops', kind: 'global', token: `\${OPS}` }, admin],
     specs: specsOn(ROUTE, specs, { as: 'admin' }, chat),
     require: ['specs'],
+    limits: { chatsPerMinute },
   };
 }
 
 async function* compare(
   setup: Setup,
-  { specs: sizes, ms, nodeKind, entry: entries, checkout: checkouts }: Options,
+  { specs: sizes, ms, chatsPerMinute, nodeKind, entry: entries, checkout: checkouts }: Options,
   cwd: string,
 ): AsyncGenerator<string> {
   for (const [name, content] of Object.entries(aisbfFilesOf(setup))) writeFileSync(join(cwd, name), JSON.stringify(content));
@@ -67,7 +69,7 @@ async function* compare(
   const env = { OPS: lab.token('ops'), ADMIN: lab.token('admin') };
   const targets = setup.hasBalancer === false ? lab.nodes : [...lab.nodes, lab.balancer];
   for (const specs of sizes.map(Number)) {
-    writeFileSync(join(cwd, 'aisbf-check.yaml'), JSON.stringify(clusterFileOf(lab, setup, specs)));
+    writeFileSync(join(cwd, 'aisbf-check.yaml'), JSON.stringify(clusterFileOf(lab, setup, specs, chatsPerMinute)));
     const plain = await costOf(lab, () => Promise.all(targets.map(({ url }) => sendPlainly(lab, url, setup, specs))));
     for (const entry of entries)
       for (const checkout of checkouts) {
@@ -85,6 +87,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     .addArgument(new Argument('[setups...]', 'all by default').choices(Object.keys(SETUPS)))
     .option('--specs <n...>', 'chat specs', ['20'])
     .option('--ms <n>', 'how long a provider takes', Number, 1000)
+    .option('--chats-per-minute <n>', 'the pace in the cluster file, instead of the default', Number)
     .addOption(new Option('--node-kind <kind>', 'the kind of the three nodes').choices(['fake', 'real']).default('fake'))
     .addOption(new Option('--entry <name...>', 'what runs the specs').choices(Object.keys(ENTRIES)).default(['gate']))
     .option('--checkout <folder...>', 'the built checkouts that are measured', [root])

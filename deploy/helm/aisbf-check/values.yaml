@@ -41,8 +41,9 @@ gate:
   existingClaim: ""
   # The number of pods that share the tests. More than 1 needs existingClaim. Chats that can reach the same provider stay in one pod.
   shards: 1
-  # Seconds after which it counts as failed. Raise the --timeout of helm too: its default is 5 minutes.
-  activeDeadlineSeconds: 900
+  # Seconds after which it counts as failed, including the waits for limits.chatsPerMinute.
+  # Raise the --timeout of helm too: its default is 5 minutes.
+  activeDeadlineSeconds: 3600
 
 metrics:
   # http://pushgateway.monitoring:9091, or http://me:$(PUSH_PASSWORD)@... with that variable in existingSecret.

@@ -1,5 +1,5 @@
-import { OF_VITEST } from '../../../packages/aisbf-check/src/vitest/session-run.js';
 import { afterAll, expect, test } from 'vitest';
+import { OF_VITEST } from '../../../packages/aisbf-check/src/vitest/session-run.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
 import { drawBrokenCluster } from './wrong-greens.js';
 
