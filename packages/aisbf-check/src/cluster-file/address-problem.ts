@@ -5,6 +5,7 @@ const MAX_PORT = 65_535;
 const PROTOCOL_AND_REST = /^([\w+.-]+:)\/\/(.*)$/;
 /** Matches a password with an unencoded `/`, `?` or `#`, as in `user:pa/ss@host`. */
 const UNENCODED_PASSWORD = /[/?#].*@/;
+export const UNENCODED_PASSWORD_PROBLEM = 'not a valid address; percent-encode / ? and # in the password';
 const IPV6_WITHOUT_BRACKETS = /^[\da-f]*:[\da-f]*:[\da-f:]+$/i;
 /** Captures the text after the colon of `HOST:PORT`, or after a semicolon that was typed in its place. */
 const PORT_TEXT = /[:;]([^\]]*)$/;
@@ -19,7 +20,7 @@ export function addressProblem(text: string, protocols: readonly string[], form:
   const withoutColon = (name: string): string => name.slice(0, -1);
   if (!protocols.includes(protocol.toLowerCase()))
     return `${generalAdvice}${didYouMean(withoutColon(protocol), protocols.map(withoutColon))}`;
-  if (UNENCODED_PASSWORD.test(afterProtocol)) return 'not a valid address; percent-encode / ? and # in the password';
+  if (UNENCODED_PASSWORD.test(afterProtocol)) return UNENCODED_PASSWORD_PROBLEM;
   const afterCredentials = afterProtocol.replace(/^.*@/, '');
   const [hostAndPort = ''] = afterCredentials.split(/[/?#]/);
   if (IPV6_WITHOUT_BRACKETS.test(hostAndPort)) return 'not a valid address; write an IPv6 address in brackets, [ADDRESS]:PORT';

@@ -7,6 +7,7 @@ const NODES = 'nodes: [http://n1:17765]\n';
 const user = (name: string, token = '"${T}"') => `${NODES}identities:\n  - username: ${name}\n    token: ${token}\n`;
 const ENV = {
   WITH_BARE_VARIABLE: 'redis://:$REDIS_PASSWORD@cache',
+  WITH_KUBERNETES_VARIABLE: 'redis://:$(REDIS_PASSWORD)@cache',
   WITH_DOLLAR: 'redis://:pa$SWORD-1@cache',
   WITH_VARIABLE: `mysql://reader:\${MYSQL_PASSWORD}@db/a`,
   T: 'tok-3f2a',
@@ -60,6 +61,7 @@ test.each([
   [`${NODES}redis: { url: "redis://:\${QUOTED}@cache" }`, ['2 the password is in quotes']],
   [`${NODES}mysql: { url: "\${WITH_VARIABLE}" }`, ['2 holds a variable that was not expanded']],
   [`${NODES}redis: { url: "\${WITH_BARE_VARIABLE}" }`, ['2 holds a variable that was not expanded']],
+  [`${NODES}redis: { url: "\${WITH_KUBERNETES_VARIABLE}" }`, ['2 holds a variable that was not expanded']],
   [`${NODES}redis: { url: "\${WITH_DOLLAR}" }`, []],
 ])('%j: warns of %j', (text, expected) => {
   const warnings: string[] = [];
