@@ -10,6 +10,7 @@ const JSON_TEXT = JSON.stringify(BODY);
 const SINGLE = `'${JSON_TEXT.replaceAll("'", "'\\''")}'`;
 const DOUBLE = `"${JSON_TEXT.replace(/["$`\\]/g, '\\$&')}"`;
 const ANSI = `$'${JSON_TEXT.replace(/['\\]/g, '\\$&').replace('!', '\\u0021')}'`;
+const PYTHON = `'{'model': 'a/b', 'messages': [{'role': 'user', 'content': 'Where is it?'}], 'stream': False}'`;
 const TYPE = "-H 'Content-Type: application/json'";
 
 function read(text: string) {
@@ -71,6 +72,20 @@ test.each([
   ['curl "$URL" -d {}', 1, 'no address with a path'],
   ['curl "$node/api/u/$USER/models"', 1, 'write request: GET /api/u/{{username}}/models'],
   ['curl http://a/dashboard/api/rotation -d {}', 1, 'this is no chat'],
+  ...['/api/v1', '/api/u/shop', '/api/rotations'].map((base): [string, number, string] => [
+    `curl http://a${base} -d ${SINGLE}`,
+    1,
+    `in place of ${base}/chat/completions; keep only its body`,
+  ]),
+  [`curl http://a/ -d ${SINGLE}`, 1, `in place of ${PATH}`],
+  [`Request Sent:\ncurl -X POST \\\nhttp://a/api/v1/ \\\n-d ${PYTHON}`, 3, 'keep only its body, and write it as JSON'],
+  [`curl http://a${PATH} \\\n -d ${PYTHON}`, 2, 'write it as JSON'],
+  ...['/api/v1/messages', '/api/chat', '/api/v1/chat/completion'].map((path): [string, number, string] => [
+    `curl http://a${path} -d ${SINGLE}`,
+    1,
+    `write request: POST ${path}`,
+  ]),
+  [`curl http://a/api/v1/ -d '{"input": "a"}'`, 1, 'this is no chat'],
 ])('says where it cannot read %j', (text, line, message) => {
   const error = (() => {
     try {
@@ -102,6 +117,8 @@ test.each([
   `${GOOD} -H 'authority: a.example' -H 'Connection: keep-alive' -H 'x-csrf-token: 1' -b '_ga=1' --compressed --insecure ;`,
   `${GOOD} -H 'Authorization: Bearer 1' -H 'x-api-key: 1' \\\n > out.json && echo ok\n- curl -v shows nothing`,
   `${GOOD} | jq \\\n -r .`,
+  `${GOOD} --http1.1`,
+  `# ${GOOD}\nPOST ${PATH} 500`,
   ...['', 'Bearer', 'Bearer ***', 'Bearer <token>', '[REDACTED]', 'xxxx', '$AUTH'].map((value) => `${GOOD} -H "Authorization: ${value}"`),
 ])('reads %j without a warning', (text) => {
   expect(read(text)).toEqual({ path: PATH, headers: { 'content-type': 'application/json' }, body: BODY });
@@ -124,6 +141,7 @@ test.each([
     ["-H 'Authorization: Bearer 1' -H 'Autorization: Bearer hush'", 'does not send this header'],
     ["-H 'Host: hush.example'", 'does not send this header'],
     ['-sG', 'ignores -G'],
+    ['--http2', 'ignores --http2'],
     ['--hush', 'ignores this option'],
     ['\\ -H X-A:hush', 'ignores this word'],
     ['hush', 'ignores this word'],
@@ -133,6 +151,7 @@ test.each([
   [`curl ${ADDRESS} \\\n -d ${SINGLE}`, 'return 500; send "Content-Type: application/json"'],
   [`${GOOD}\n -H 'X-A: hush'`, 'ends before this option'],
   [`me:~$ ${GOOD}\nme:~$ ${GOOD}`, 'second curl command'],
+  [`# ${GOOD}\nPOST ${ADDRESS}\n\n{}`, 'the curl command in the comment'],
 ])('warns of line 2 in %j, and quotes no value', (text = '', message = '') => {
   const { warnings, headers } = readCurlCommand(text);
   expect(warnings).toMatchObject([{ message: expect.stringContaining(message) }]);
