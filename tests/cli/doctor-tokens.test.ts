@@ -71,7 +71,7 @@ test.each([
 ])('doctor tells whether %s needs a repair', async (_what, specs, state, exitCode) => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
-  await place.write('r.json', JSON.stringify({ model: 'a/b', messages: [{ role: 'user', content: 'Hi' }], stream_options: {} }));
+  await place.write('r.json', JSON.stringify({ model: 'a/b', messages: [{ role: 'user', content: 'Hi' }], seed: 1 }));
   await place.write('aisbf-check.yaml', `${tinyClusterFile([node])}specs: [app.yaml]\n`);
   await place.write('app.yaml', specs);
   const ran = await place.run('doctor', '--json');

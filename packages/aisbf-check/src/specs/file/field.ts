@@ -122,11 +122,6 @@ export class Field {
     this.source.warnings.push({ path: this.path, at: 'key', message });
   }
 
-  /** Warns of something that the author should know, but need not change. */
-  note(message: string): void {
-    this.source.warnings.push({ path: this.path, at: 'key', message, needsNoRepair: true });
-  }
-
   /** Warns that the spec may not test what its author meant. Every report shows this, and `--fail-on warning` fails. */
   warnAsUnclear(message: string): void {
     const { line, column } = this.location;

@@ -173,6 +173,16 @@ describe('a chat from a file', () => {
     expect(await sent('{ model: a/b, prompt: Hi, tools: { file: r.json } }', JSON.stringify(tools))).toMatchObject({ tools });
   });
 
+  it('says where the request is, if its list is wanted', async () => {
+    await expect(sent('{ model: a/b, messages: { file: r.json } }', `{"body": ${logged}}`)).rejects.toThrow(
+      "not a list of messages; save the request that jq '.body' prints",
+    );
+  });
+
+  it('loses a dropped field that is null beside file', async () => {
+    expect(await sent('{ file: r.json, top_p: null }')).toEqual({ model: request.model, messages, tools, stream: true });
+  });
+
   it.each([
     ['', '1:1 the file is empty'],
     [`INFO ${logged}`, '1:1 this is not JSON'],
@@ -180,7 +190,15 @@ describe('a chat from a file', () => {
     [String.raw`{\"model\": \"a/b\"}`, '1:2 these quotes are escaped'],
     ['{}\n{}', '2:1 more text follows'],
     ['['.repeat(20_000), '1:1 lists and maps are nested deeper'],
-    [`{"body": ${logged}}`, '1:1 not a chat request; keep only the request that is under "body"'],
+    [`{"body": ${logged}}`, "1:1 not a chat request; save the request that jq '.body' prints for this file"],
+    [
+      `{"level": 30}\n{"body": ${JSON.stringify(request)}}\n`,
+      "1:1 not a chat request, but several lines of a log; save the request that jq '[., inputs][1].body' prints",
+    ],
+    [`curl http://a/api/v1/chat/completions -d '{"body": ${logged}}'`, '1:43 not a chat request; keep only the request that is at .body'],
+    [String.raw`{\x22model\x22:1}`, '1:2 nginx has escaped this text'],
+    ['{\n// "model": "a/b"\n}', '2:1 JSON has no comments'],
+    ['fetch("http://a", {})', '1:1 this is a call of fetch'],
     ['{"log": {"entries": []}}', '1:1 not a chat request; it is a HAR file'],
     ['{"choices": []}', '1:1 not a chat request; it is a response'],
     [

@@ -3,6 +3,7 @@ import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
 import { displayPath } from '../../model/paths.js';
 import type { Spec } from '../../model/spec.js';
+import { noteDroppedFields } from './dropped-fields.js';
 import { Field } from './field.js';
 import { readDefaults } from './read-defaults.js';
 import { SpecCollector } from './spec-collector.js';
@@ -36,6 +37,7 @@ export async function loadSpecs(
     }
   }
   for (const source of collector.sources) for (const file of source.referencedFiles) onReference?.(file, source.absolutePath);
+  noteDroppedFields(collector.droppedFields);
   reportProblems(collector.sources, declaring.file, warn);
   return collector.specs;
 }
@@ -44,6 +46,7 @@ export async function loadSpecs(
 export function specsOf(text: string, cluster: Cluster, file = 'specs/example.yaml', warn?: Warn): readonly Spec[] {
   const collector = new SpecCollector(cluster);
   collector.addFile(file, text, process.cwd());
+  noteDroppedFields(collector.droppedFields);
   reportProblems(collector.sources, file, warn);
   return collector.specs;
 }

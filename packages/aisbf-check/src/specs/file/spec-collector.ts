@@ -4,6 +4,7 @@ import type { Spec } from '../../model/spec.js';
 import { checksByShortForm } from '../short-forms.js';
 import { warnOfCutTexts } from './as-typed.js';
 import { hasOnlyComments, specOfCommentedFile } from './commented-file.js';
+import type { DroppedFieldsOfSpec } from './dropped-fields.js';
 import { combinationsOf } from './expand-each.js';
 import { Field } from './field.js';
 import { type Defaults, readDefaults, warnOfUnusedDefaults } from './read-defaults.js';
@@ -22,6 +23,7 @@ const isAnchorKey = (key: string): boolean => key.startsWith('x-');
 
 export class SpecCollector {
   readonly sources: SpecSource[] = [];
+  readonly droppedFields: DroppedFieldsOfSpec[] = [];
   private readonly byName = new Map<string, Spec>();
   private readonly limits: SpecLimits;
 
@@ -71,6 +73,8 @@ export class SpecCollector {
 
   private register(spec: Spec, nameField: Field, eachNames: readonly string[]): void {
     this.limits.countLoaded(spec);
+    const { source } = nameField;
+    for (const dropped of source.droppedFields.splice(0)) this.droppedFields.push({ ...dropped, source, spec: spec.name });
     // Reports show the items of `routes` and `consistency` in the cluster file like specs, so their names are taken too.
     if (checksByShortForm(this.cluster).has(spec.name)) {
       nameField.fail(`${spec.name} of the cluster file has the same name`);

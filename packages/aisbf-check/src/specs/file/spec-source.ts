@@ -11,11 +11,20 @@ import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.j
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
 
+/** The fields of a logged request that no provider sees. */
+export interface DroppedFields {
+  /** The path of the key that names the request's file. */
+  readonly path: Path;
+  readonly keys: readonly string[];
+}
+
 export class SpecSource {
   readonly errors: ValidationError[] = [];
   readonly warnings: ValidationError[] = [];
   /** The warnings that the spec being read takes into the reports. */
   readonly unclear: SpecWarning[] = [];
+  /** The dropped fields of the spec being read. */
+  readonly droppedFields: DroppedFields[] = [];
   /** The keys of `defaults.expect` that fit some step. */
   readonly usedDefaults = new Set<string>();
   /** Caches the JSON Schema files that the specs refer to, by path. Many specs may refer to the same file. */
