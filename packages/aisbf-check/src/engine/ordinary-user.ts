@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import type { Identity } from '../../../cluster-file/cluster.js';
-import { rootSchema } from '../../../contracts/schemas.js';
-import type { CheckContext } from '../../../engine/check.js';
-import { fetchJsonBody, nodeEndpoint } from '../../../engine/endpoint.js';
-import { attempt, type Judging, together } from '../../../engine/judging.js';
-import { probedNodes } from '../../../engine/nodes.js';
-import { asIdentity, getRequest, toNode } from '../../../engine/probes/http.js';
+import type { Identity } from '../cluster-file/cluster.js';
+import { rootSchema } from '../contracts/schemas.js';
+import type { CheckContext } from './check.js';
+import { fetchJsonBody, nodeEndpoint } from './endpoint.js';
+import { attempt, type Judging, together } from './judging.js';
+import { probedNodes } from './nodes.js';
+import { asIdentity, getRequest, toNode } from './probes/http.js';
 
 /** The requests that {@link isOrdinaryUser} sends to each node. */
 export const ROLE_READS = 2;
