@@ -31,7 +31,7 @@ const choicesSchema = z.looseObject({
   ),
 });
 
-/** Some providers send the arguments as an object, where OpenAI sends a JSON text. */
+/** Some providers send the arguments as an object, where OpenAI sends a JSON text. {@link mistypedField} reports that. */
 function argumentText(value: unknown): string {
   if (typeof value === 'string') return value;
   return value == null ? '' : JSON.stringify(value);
@@ -85,6 +85,30 @@ export function completionDetails(http: HttpResponse): CompletionDetails {
     finishReason: firstChoices.findLast((choice) => choice.finish_reason)?.finish_reason ?? undefined,
     firstTokenMs: isStream ? (http.firstTokenMs ?? estimateFirstTokenMs(events, http)) : undefined,
   };
+}
+
+/** A field of a reply whose type is not the one that the `openai` package promises to an application. */
+export interface MistypedField {
+  /** A JMESPath expression, such as `choices[0].message.content`. */
+  readonly path: string;
+  /** What the field is instead of a text, such as `a list`. */
+  readonly found: string;
+}
+
+function typeName(value: unknown): string {
+  if (value == null) return 'nothing';
+  if (typeof value !== 'object') return `a ${typeof value}`;
+  return Array.isArray(value) ? 'a list' : 'a map';
+}
+
+/** In a reply that is not streamed, `content` must be a text or null, and the `arguments` of each call a text. Nodes pass any type on. */
+export function mistypedField(http: HttpResponse): MistypedField | undefined {
+  const message = choicesSchema.safeParse(responseView(http).json).data?.choices[0]?.message;
+  const calls = (message?.tool_calls ?? []).flatMap(({ function: called }, index) =>
+    called == null ? [] : { path: `tool_calls[${index}].function.arguments`, value: called.arguments },
+  );
+  const mistyped = [{ path: 'content', value: message?.['content'] ?? '' }, ...calls].find(({ value }) => typeof value !== 'string');
+  return mistyped && { path: `choices[0].message.${mistyped.path}`, found: typeName(mistyped.value) };
 }
 
 const tokenCount = z.number().positive().optional().catch(undefined);

@@ -53,7 +53,7 @@ function stepForMember(ctx: CheckContext, { step, isStream }: SpecCall, member: 
     ...(!predatesRevision(ctx, 12) && { on: 'same' }),
     ...(isStream && omitUndefined({ timeoutMs: timeoutInPlaceOfStream(ctx.cluster, step) })),
     action: { ...chat, model: memberName(member), fields: { ...omit(chat.fields, ['model', 'stream', 'stream_options']), ...limit } },
-    expect: [...others, ...tokenLimits],
+    expect: [...others, ...tokenLimits].map((expected) => (isStream ? { ...expected, isForStream: true } : expected)),
   };
 }
 
