@@ -1,6 +1,7 @@
 import { MIN_LENGTH_TO_REPLACE_ANYWHERE, type Secret } from '../model/secret.js';
 import { encodedFormsOf } from './secret-forms.js';
 import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
+import { addressesInField, type ProviderAddresses } from './secrets/provider-addresses.js';
 import type { Secrecy } from './secrets/secret-names.js';
 import { matchFrom } from './secrets/span.js';
 import { type Occurrence, TextSet } from './secrets/text-set.js';
@@ -64,10 +65,10 @@ export class Redactor {
   }
 
   /** @param secrecy what the name of the text's field suggests */
-  secretsIn(text: string, secrecy: Secrecy): readonly string[] {
+  secretsIn(text: string, secrecy: Secrecy, addresses: ProviderAddresses): readonly string[] {
     const short = this.#shortSecrets.findIn(text, (occurrence) => isCredential(text, occurrence));
     const own = [...this.#longSecrets.findIn(text), ...short].map(({ member }) => member);
-    return [...own, ...this.#foreign.find(text, secrecy)];
+    return [...own, ...this.#foreign.find(text, secrecy, addresses)];
   }
 
   #registerReplacement(value: string, replacement: string, minLongLength = MIN_LENGTH_TO_REPLACE_ANYWHERE): void {
@@ -77,14 +78,14 @@ export class Redactor {
     }
   }
 
-  /** Returns the text with every secret replaced. */
-  text(text: string): string {
-    return this.#foreign.redact(this.#withoutOwnSecrets(text));
+  /** Returns the text with every secret replaced. By default the text counts as an error message, in which any URL may be a provider's. */
+  text(text: string, addresses?: ProviderAddresses): string {
+    return this.#foreign.redact(this.#withoutOwnSecrets(text), addresses);
   }
 
   /** Redacts the value of a header or column. If the name suggests a secret, the whole value is replaced. */
-  field(name: string, value: string): string {
-    return this.#foreign.redactField(name, this.#withoutOwnSecrets(value));
+  field(name: string, value: string, addresses = addressesInField(name)): string {
+    return this.#foreign.redactField(name, this.#withoutOwnSecrets(value), addresses);
   }
 
   /** Replaces the markers that this instance made with their secrets, for a request to the cluster. The result must not be recorded. */

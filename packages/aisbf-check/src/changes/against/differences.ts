@@ -1,6 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { ComparedTopic, ConfigurationItem, DifferenceKey, TopicReading } from '../../model/configuration-snapshot.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { isSameEndpoint } from '../endpoint-text.js';
 import { joinFirstNames } from '../listed.js';
 import type { ClusterLabels } from './comparison.js';
 import { digestText } from './provider-endpoint.js';
@@ -102,7 +103,8 @@ function differenceOf(subject: DifferenceKey, reference: Variants, candidate: Va
   const [from, to] = [combinedValue(reference), combinedValue(candidate)];
   // Disagreement within a cluster is always reported. Both clusters may have `1 or 2`, but with different numbers of nodes for each value.
   const isInconsistent = reference.size > 1 || candidate.size > 1;
-  if (from === to && !isInconsistent) return [];
+  const isSame = subject.field === 'endpoint' ? isSameEndpoint(from, to) : from === to;
+  if (isSame && !isInconsistent) return [];
   const key = { ...subject, ...omitUndefined({ from, to }) };
   return [
     { ...key, isInconsistent, text: isInconsistent ? inconsistencyText(key, reference, candidate, labels) : differenceText(key, labels) },

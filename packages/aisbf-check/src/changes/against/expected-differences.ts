@@ -1,6 +1,7 @@
 import { intersection, isEqual } from 'es-toolkit';
 import { isOlderVersion } from '../../contracts/supported-releases.js';
 import type { ComparedClusters, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
+import { isSameEndpoint } from '../endpoint-text.js';
 import type { FoundDifference } from './differences.js';
 import { loopbackEndpoint } from './provider-endpoint.js';
 
@@ -38,7 +39,7 @@ const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
 function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const [before, after] = [loopbackEndpoint(from), loopbackEndpoint(to)];
   if (field !== 'endpoint' || before === undefined || after === undefined) return false;
-  if (before.withoutPort !== after.withoutPort) return false;
+  if (!isSameEndpoint(before.withoutPort, after.withoutPort)) return false;
   const [inReference, inCandidate] = [loopbackProviders(reference), loopbackProviders(candidate)];
   const haveCommonPort = inReference.some(({ port }) => inCandidate.some((provider) => provider.port === port));
   if (haveCommonPort) return false;

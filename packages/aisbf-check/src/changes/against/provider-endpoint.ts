@@ -1,7 +1,7 @@
 import { digest } from '../../model/key.js';
 import { withoutDigests } from '../../model/redacted.js';
+import { withoutUrlSecrets } from '../endpoint-text.js';
 import type { Values } from '../topic.js';
-import { withoutUrlSecrets } from '../topics/inventory.js';
 
 /** Replaces a text that must not be shown with its hash, which can still be compared. */
 export const digestText = (text: string): string => `sha256:${digest(text)}`;
@@ -16,11 +16,10 @@ const ORIGIN_AND_PATH = /^([^/]*\/\/[^/]*)?(.*)$/s;
 
 /** Prepares a provider's URL for comparison without exposing secrets: credentials are dropped, and the query and key-like segments are hashed. */
 export function endpointFields(listedUrl: string): Values {
-  // Redacted secrets carry a hash that differs in each run, so those hashes are removed first.
-  const endpoint = withoutDigests(listedUrl);
-  const [, origin = '', path = ''] = ORIGIN_AND_PATH.exec(withoutUrlSecrets(endpoint)) ?? [];
+  const [, origin = '', path = ''] = ORIGIN_AND_PATH.exec(withoutUrlSecrets(listedUrl)) ?? [];
   const segments = path.split('/').map((segment) => (looksLikeKey(segment) ? digestText(segment) : segment));
-  const query = /\?([^#]+)/.exec(endpoint)?.[1];
+  // Redacted secrets carry a hash that differs in each run, so those hashes are removed first.
+  const query = /\?([^#]+)/.exec(withoutDigests(listedUrl))?.[1];
   return {
     endpoint: `${origin}${segments.join('/')}`.replace(/\/$/, '') || 'none',
     ...(query === undefined ? {} : { 'endpoint query': digestText(query.split('&').toSorted().join('&')) }),

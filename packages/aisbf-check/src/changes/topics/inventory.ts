@@ -1,6 +1,7 @@
-import { groupBy, mapValues } from 'es-toolkit';
+import { groupBy, mapValues, omit } from 'es-toolkit';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
+import { isSameEndpoint, withoutUrlSecrets } from '../endpoint-text.js';
 import { listingsOf } from '../sources.js';
 import {
   type ChangedEntry,
@@ -102,9 +103,6 @@ const autoselects: Topic = {
     })),
 };
 
-/** Removes the credentials and the query from a URL, because they may hold an API key. */
-export const withoutUrlSecrets = (endpoint: string): string => endpoint.replace(/\/\/[^/]*@/, '//').replace(/[?#].*/s, '');
-
 const providers: Topic = {
   id: 'providers',
   read: (view) =>
@@ -115,12 +113,14 @@ const providers: Topic = {
         values: { endpoint: withoutUrlSecrets(endpoint), type },
       })),
     ),
-  compare: (was, now, name) =>
-    compareFields(was, now).map((difference) => ({
+  compare(was, now, name) {
+    const compared = isSameEndpoint(was['endpoint'], now['endpoint']) ? omit(was, ['endpoint']) : was;
+    return compareFields(compared, now).map((difference) => ({
       ...difference,
       says: `calls provider ${name} with`,
       touches: [providerComponent(name)],
-    })),
+    }));
+  },
 };
 
 /** Models are compared per provider. A provider without any listed model is ignored, because the node may not have fetched its models yet. */

@@ -6,6 +6,7 @@ import { type Action, CREDENTIAL_HEADERS, type RequestBody, type Spec, type Spec
 import type { Json } from '../../model/test-result.js';
 import type { Redactor } from '../redact.js';
 import { createLineMask } from './line-mask.js';
+import { addressesInField, type ProviderAddresses } from './provider-addresses.js';
 import { isSecretNumber, looksGenerated, type Secrecy, secrecyOf } from './secret-names.js';
 import { TextSet } from './text-set.js';
 
@@ -72,10 +73,10 @@ export class RequestSecrets {
     return redacted.map((spec) => mapSourceLines(spec, mask));
   }
 
-  text(text: string, secrecy: Secrecy = 'none'): string {
+  text(text: string, secrecy: Secrecy = 'none', addresses: ProviderAddresses = 'recognised'): string {
     if (/^data:[\w/+.-]+;base64,/.test(text)) return text;
     const repeated = this.#random.findIn(text).map(({ member }) => member);
-    const secrets = [...repeated, ...this.redactor.secretsIn(text, secrecy)].filter(
+    const secrets = [...repeated, ...this.redactor.secretsIn(text, secrecy, addresses)].filter(
       (secret) => !secret.includes('{{') && !holdsRedacted(secret),
     );
     if (secrets.length === 0) return text;
@@ -95,7 +96,11 @@ export class RequestSecrets {
   }
 
   headers(headers: Readonly<Record<string, string>>): Record<string, string> {
-    return mapValues(headers, (value, name) => (CREDENTIAL_HEADERS.includes(name) ? value : this.text(value, secrecyOf(name))));
+    return mapValues(headers, (value, name) => (CREDENTIAL_HEADERS.includes(name) ? value : this.#namedText(name, value)));
+  }
+
+  #namedText(name: string, text: string): string {
+    return this.text(text, secrecyOf(name), addressesInField(name));
   }
 
   #remember(secret: string): void {
@@ -127,6 +132,7 @@ export class RequestSecrets {
   }
 
   #field(key: string, value: Json, secrecy: Secrecy): Json {
+    if (typeof value === 'string') return this.text(value, secrecy, addressesInField(key));
     if (LISTS_OF_NAMES.includes(key) && isJsonList(value)) return value.map((item) => this.json(item, secrecy));
     if (!SCHEMA_KEYS.includes(key) || !isJsonObject(value)) return this.json(value, secrecy);
     return mapValues(value, (item, name) => this.#schema(item, secrecyOf(String(name))));
@@ -143,14 +149,14 @@ export class RequestSecrets {
   }
 
   #texts(texts: Readonly<Record<string, string>>): Record<string, string> {
-    return mapValues(texts, (value, name) => this.text(value, secrecyOf(name)));
+    return mapValues(texts, (value, name) => this.#namedText(name, value));
   }
 
   #body(body: RequestBody): RequestBody {
     if (body.kind === 'json') return { ...body, value: this.json(body.value) };
     if (body.kind === 'form') return { ...body, fields: this.#texts(body.fields) };
     if (body.kind === 'text') return { ...body, text: this.text(body.text) };
-    const fields = body.fields.map((field) => (field.file ? field : { ...field, value: this.text(field.value, secrecyOf(field.name)) }));
+    const fields = body.fields.map((field) => (field.file ? field : { ...field, value: this.#namedText(field.name, field.value) }));
     return { ...body, fields };
   }
 
