@@ -1,6 +1,8 @@
 import { isEqual, mapValues, omit } from 'es-toolkit';
+import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import { isEventStream } from '../contracts/stream-events.js';
+import { changedContentOutcomes } from '../engine/chat/route-content.js';
 import { mapScalars } from '../model/json-value.js';
 import type { Observation, Outcome, Response } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
@@ -12,6 +14,7 @@ import { redactOutcome, redactResponse } from '../record/redact-outcome.js';
 import { redactStream } from '../record/redact-stream.js';
 import { CapturedSecrets } from '../record/secrets/captured-secrets.js';
 import { redactDerivedColumns } from '../record/secrets/derived-columns.js';
+import { addressesInBody, type ProviderAddresses } from '../record/secrets/provider-addresses.js';
 import { RequestSecrets } from '../record/secrets/request-secrets.js';
 import { capturesOf, changedOutcomes, comparedValueName } from '../specs/before-redaction.js';
 import { RUN_VARIABLES } from '../specs/file/variables.js';
@@ -29,7 +32,7 @@ function unreadableIn(response: Response, step: SpecStep, captured: Variables): 
   return Object.fromEntries(Object.entries(captured).filter(([name, value]) => !isEqual(value, readable[name])));
 }
 
-/** Evaluates the step of a spec on its real response, and then redacts the observation. No other code keeps a real response. */
+/** Evaluates a spec's step or a route's `expect` on the real response, and then redacts the observation. No other code keeps a real response. */
 export class ObservationRedactor {
   readonly #captured = new CapturedSecrets();
   readonly #numbersByMarker = new Map<string, number>();
@@ -39,6 +42,7 @@ export class ObservationRedactor {
     readonly redactor: Redactor,
     readonly secretNames: readonly string[],
     readonly schemas: () => Contract['schemas'],
+    readonly routes: Cluster['routes'],
   ) {}
 
   /** From now on, the secrets of these requests are also removed from the responses that echo them. */
@@ -52,7 +56,7 @@ export class ObservationRedactor {
   redact(real: Observation): Observation {
     const { outcome } = real;
     const options = real.question.step;
-    if (options?.source === undefined) return { ...real, outcome: this.#redactOutcome(real.question, outcome) };
+    if (options?.source === undefined) return this.#redactOutsideSpec(real);
     const { source } = options;
     const { step, variables } = source;
     const question = { ...real.question, step: omit(options, ['source']) };
@@ -85,8 +89,16 @@ export class ObservationRedactor {
     return this.#withDifferences({ ...observation, question }, source, before, after, captures);
   }
 
-  text(text: string): string {
-    return this.#captured.text(this.redactor.text(text));
+  text(text: string, addresses?: ProviderAddresses): string {
+    return this.#captured.text(this.redactor.text(text, addresses));
+  }
+
+  #redactOutsideSpec(real: Observation): Observation {
+    const { question } = real;
+    const redacted = { ...real, outcome: this.#redactOutcome(question, real.outcome) };
+    if (question.kind !== 'http' || question.chat === undefined || isEqual(real.outcome, redacted.outcome)) return redacted;
+    const outcomes = { ...changedContentOutcomes(this.routes, real, redacted), ...real.beforeRedaction?.outcomes };
+    return Object.keys(outcomes).length === 0 ? redacted : { ...redacted, beforeRedaction: { outcomes, captures: {} } };
   }
 
   #withDifferences(
@@ -167,8 +179,10 @@ export class ObservationRedactor {
   #redactResponse(request: ProbeRequest, real: Response): Response {
     const isOfSpec = request.step !== undefined;
     let response = real;
-    if (real.kind === 'http' && isEventStream(real))
-      response = { ...real, body: redactStream(real.body, (text) => (isOfSpec ? this.text(text) : this.redactor.text(text))) };
+    if (real.kind === 'http' && isEventStream(real)) {
+      const addresses = addressesInBody(real);
+      response = { ...real, body: redactStream(real.body, (text) => (isOfSpec ? this : this.redactor).text(text, addresses)) };
+    }
     if (!isOfSpec) return redactResponse(response, this.redactor);
     if (real.kind === 'sql' && request.kind === 'sql') response = redactDerivedColumns(request.sql, real, this.redactor);
     // Captured secrets go last: a short one may be part of a key, whose rest would then not be recognised.

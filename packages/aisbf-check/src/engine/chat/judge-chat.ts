@@ -1,7 +1,8 @@
 import type { Expectation } from '../../cluster-file/cluster.js';
+import { mistypedField } from '../../contracts/completion-details.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { refusalText } from '../../contracts/refusals.js';
-import { matchEach, orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
+import { orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
 import { failureText } from '../../model/failure-text.js';
 import type { MemberData } from '../../model/member-result.js';
 import type { HttpResponse } from '../../model/observation.js';
@@ -13,6 +14,7 @@ import type { CheckContext } from '../check.js';
 import { attempt, type Judging } from '../judging.js';
 import { answered, type Response } from '../responses.js';
 import { fail, pass, unknown, withData } from '../results.js';
+import { matchesContent } from './route-content.js';
 
 export type ChatCode =
   | 'route-unknown'
@@ -118,12 +120,15 @@ const MAX_QUOTED_CHARS = 200;
 const quoted = ({ text = '' }: ChatMeaning): string =>
   JSON.stringify(text.length > MAX_QUOTED_CHARS ? `${text.slice(0, MAX_QUOTED_CHARS)}…` : text);
 
+/** `isForStream` marks the plain chat that a member gets in place of the route's stream. No application reads that form of the reply. */
+type ChatExpectation = Expectation & { readonly isForStream?: boolean };
+
 /** Compares a response with a route's `expect`. The code is `ok` if they match. */
 function compareWithExpectation(
   ctx: CheckContext,
-  { http, view }: Response,
+  { http, view, observation }: Response,
   meaning: ChatMeaning,
-  expect: Expectation,
+  expect: ChatExpectation,
 ): { readonly code: ProbeCode; readonly reason: string; readonly data?: Data } {
   if (http.status !== expect.status) {
     const received = meaning.code === 'completed' ? String(http.status) : `${http.status} (${meaning.detail})`;
@@ -140,7 +145,14 @@ function compareWithExpectation(
     };
   if (expect.streaming === true && !view.contentType.startsWith('text/event-stream'))
     return { code: 'garbage', reason: 'a stream was requested, but the response is not a stream' };
-  if (expect.content !== undefined && matchEach(expect.content.normalize(), [meaning.text?.normalize() ?? ''])[0] === null)
+  const mistyped = expect.isForStream === true ? undefined : mistypedField(http);
+  if (expect.content !== undefined && mistyped !== undefined)
+    return {
+      code: 'unexpected-content',
+      reason: `the response has ${mistyped.found} in ${mistyped.path}, not a text; if your application accepts that, test this field under json in a spec`,
+      data: { unmet: 'content', expected: expect.content, received: `${mistyped.found} in ${mistyped.path}, not a text` },
+    };
+  if (expect.content !== undefined && !matchesContent(observation, expect.content))
     return {
       code: 'unexpected-content',
       reason: `the response ${quoted(meaning)} does not match ${expect.content}${/^\/.+\/i?$/.test(expect.content) ? ' (write it without slashes, and [Hh] for either case)' : ''}`,
@@ -168,7 +180,7 @@ export function* sendAndJudgeChat(
   ctx: CheckContext,
   request: HttpRequest,
   extra: Partial<ChatData> = {},
-  expect: Expectation = ANY_COMPLETION,
+  expect: ChatExpectation = ANY_COMPLETION,
 ): Judging<TestResult<ChatKind>> {
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return withData(response.verdict, extra);

@@ -51,7 +51,7 @@ export function routeMemberTest<R extends TestResult>(
 ): MemberTest<R> {
   const { model, identity } = chat;
   const call = `route ${route.id} as ${identity.id}`;
-  const unstreamed = omit(route.expect, chat.stream ? ['streaming', 'schema'] : ['streaming']);
+  const unstreamed = { ...omit(route.expect, chat.stream ? ['streaming', 'schema'] : ['streaming']), isForStream: chat.stream === true };
   const judgeChat = function* (request: HttpRequest | undefined): Judging<R> {
     if (request === undefined) return judge(NO_CHAT_ENDPOINT, undefined);
     return judge(yield* sendAndJudgeChat(ctx, request, {}, request.chat?.stream ? route.expect : unstreamed), yield* observe(request));
