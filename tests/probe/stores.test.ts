@@ -84,6 +84,34 @@ test('a store that refuses connections is distinguished from one that hangs', as
   expect(await send(ttl, at(silent.port))).toMatchObject({ class: 'store-timeout' });
 });
 
+/** Sends a request to a store, through a relay that leaves this many first connections unanswered. */
+async function sendAfterStalls(store: 'mysql' | 'redis', request: ProbeRequest, stalls: number) {
+  let opened = 0;
+  await using front = await tcpServer((socket) => {
+    opened += 1;
+    if (opened <= stalls) return;
+    const server = connect(store === 'mysql' ? stores.mariadb.endpoint : stores.redis.endpoint);
+    server.on('error', () => socket.destroy());
+    socket.on('close', () => server.destroy());
+    socket.pipe(server).pipe(socket);
+  });
+  const target = store === 'mysql' ? stores.mysqlTarget : stores.redisTarget;
+  const url = Object.assign(new URL(target.url.reveal()), { host: `127.0.0.1:${front.port}` });
+  const changes = { [store]: { ...target, url: new Secret('URL', url.href) }, limits: { ...LIMITS, storeTimeoutMs: 2_000 } };
+  const outcome = await send(request, changes);
+  return { outcome, opened };
+}
+
+test.concurrent.each([
+  ['mysql', 'a statement', sql('SELECT 1')],
+  ['redis', 'a read', redisRequest({ name: 'ttl', key: 'k' })],
+  ['redis', 'a watch', redisRequest({ name: 'watch' })],
+] as const)('%s replies to %s after one stalled connection, and is unreachable after two', async (store, _, request) => {
+  const [once, twice] = await Promise.all([sendAfterStalls(store, request, 1), sendAfterStalls(store, request, 2)]);
+  expect(once).toMatchObject({ outcome: { kind: 'answered' }, opened: 2 });
+  expect(twice).toMatchObject({ outcome: { class: 'store-timeout' }, opened: 2 });
+});
+
 test('an undeclared store is not probed', async () => {
   const { mysql: _mysql, redis: _redis, ...bare } = clusterHere();
   const requests = [sql('SELECT 1'), redisRequest({ name: 'ttl', key: 'k' })];

@@ -16,14 +16,16 @@ const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nod
 export class MysqlProbe {
   readonly #accounts = new Map<AccountName, MysqlAccount>();
   /** Reachability is a property of the server, so all accounts share it. */
-  readonly #reachability = new StoreReachability();
+  readonly #reachability: StoreReachability;
   readonly #lockedTables = new LockedTables();
 
   constructor(
     readonly cluster: Cluster,
     readonly tokens: Tokens,
     readonly signal?: AbortSignal,
-  ) {}
+  ) {
+    this.#reachability = new StoreReachability(signal);
+  }
 
   /** Runs a statement, and returns its result or its error as an outcome. @throws {NeedMissing} if the cluster file lacks the account */
   async send(request: SqlRequest): Promise<Outcome> {
