@@ -10,6 +10,7 @@ import type { Destination } from '../model/probe-request.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import { expectedRejectionOf } from './judge-rejection.js';
+import { maxCostOfKeyGuard } from './key-fetching.js';
 import { allStepsOf } from './permissions.js';
 import { maxPolls } from './poll.js';
 import { dashboardAccountOf } from './send/login.js';
@@ -107,6 +108,7 @@ export function maxCostParts(test: SpecTest): readonly CostPart[] {
     ...steps.flatMap((step, index) => maxCostOfStep(test, step, index)),
     costOfReads(reloadsAndLogins),
     ...maxCostOfTokenGuard(test),
+    ...maxCostOfKeyGuard(test),
     ...accounts.flatMap((account) => (account === undefined ? [] : costOfReads(LOGIN_SAFETY_READS, `safe login of ${account.id}`))),
   ];
 }
