@@ -83,6 +83,25 @@ it('a chat that any node may have served proves the link of none', () => {
   expect(NODES.filter((id) => send(guard, id, direct(id, 'alpha', 1)))).toEqual(['n2']);
 });
 
+it.each<[ChatResult, readonly string[], string]>([
+  [
+    { kind: 'unanswered', class: 'headers-timeout' },
+    NODES,
+    'alpha may have got a chat that had no response (timeout) through the balancer',
+  ],
+  [
+    { kind: 'unanswered', class: 'headers-timeout' },
+    ['n1'],
+    'alpha may have got a chat that had no response (timeout) through the balancer',
+  ],
+  [DOWN, NODES, 'alpha already failed a chat with status 500 through the balancer'],
+  [DOWN, ['n1'], 'alpha already failed a chat with status 500 on n1'],
+])('after %j from the balancer and one of %j, a reason names only a node that is known to have got the chat', (result, targets, reason) => {
+  const guard = new ProviderGuard(false);
+  guard.record(chat({ kind: 'balancer' }, 'direct', ['alpha']), targets, result);
+  expect(guard.forbids(direct('n1', 'alpha', 1), ['n1'])).toBe(reason);
+});
+
 it.each<[string, ChatResult, boolean]>([
   ['works', OK, true],
   ['fails', DOWN, false],
