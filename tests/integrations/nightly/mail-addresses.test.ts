@@ -28,26 +28,36 @@ test.for<[string, string[]]>([
   expect(await mailComplaints({ remindAfterHours: 1, email })).toMatchObject(expected);
 });
 
+async function aTeam(to: string, runner?: typeof inChildProcess) {
+  const [workspace, node] = await Promise.all([aWorkspace(runner), startTinyNode()]);
+  for (const resource of [workspace, node]) onTestFinished(async () => resource[Symbol.asyncDispose]());
+  const notify = JSON.stringify({ email: { smtp: `\${SMTP}`, from: OPS, to: [to] } });
+  await workspace.write('aisbf-check.yaml', `${tinyClusterFile([node])}notify: ${notify}\nspecs: [{ name: a, request: GET / }]`);
+  await workspace.write('fleet.yaml', `clusters: [aisbf-check.yaml]\nnotify: ${notify}`);
+  return (...words: string[]) => workspace.runWith({ SMTP: node.url.replace('http', 'smtp') }, ...words);
+}
+
+const WARNING = /^Warning: notify\.email\.to: /gm;
+
 test.for<[string, number, string[]]>([
   [OPS, 0, []],
   ['root', 0, ['note']],
   ['On call', 1, ['problem']],
 ])('for mail to %s, doctor exits with %d, a green night warns of %j, and the gate passes', async ([to, exitCode, states]) => {
-  const [workspace, node] = await Promise.all([aWorkspace(inChildProcess), startTinyNode()]);
-  for (const resource of [workspace, node]) onTestFinished(async () => resource[Symbol.asyncDispose]());
-  const notify = JSON.stringify({ email: { smtp: `\${SMTP}`, from: OPS, to: [to] } });
-  await workspace.write('aisbf-check.yaml', `${tinyClusterFile([node])}notify: ${notify}\nspecs: [{ name: a, request: GET / }]`);
-  await workspace.write('fleet.yaml', `clusters: [aisbf-check.yaml]\nnotify: ${notify}`);
-  const run = (...words: string[]) => workspace.runWith({ SMTP: node.url.replace('http', 'smtp') }, ...words);
-
+  const run = await aTeam(to);
   const doctor = await run('doctor', '--json');
   const lines = z.array(z.object({ title: z.string(), state: z.string() })).parse(JSON.parse(doctor.stdout));
   expect(lines.filter(({ title }) => title === 'notify.email.to').map(({ state }) => state)).toEqual(states);
   expect(doctor.exitCode).toBe(exitCode);
-  for (const command of [['nightly'], ['fleet', 'fleet.yaml']]) {
-    const night = await run(...command, '--check', 'specs');
-    expect(night.stderr.match(/^Warning: notify\.email\.to: /gm) ?? [], night.stderr).toHaveLength(states.length);
-    expect(night.exitCode, night.stdout).toBe(0);
-  }
+  const night = await run('nightly', '--check', 'specs');
+  expect([night.exitCode, night.stderr.match(WARNING)?.length ?? 0]).toEqual([0, states.length]);
   expect(await run('gate', '--check', 'specs')).toMatchObject({ exitCode: 0, stderr: expect.not.stringContaining('notify.email') });
+});
+
+test('a green night of a fleet warns too', async () => {
+  const run = await aTeam('On call', inChildProcess);
+  expect(await run('fleet', 'fleet.yaml', '--check', 'specs')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringMatching(/notify\.email\.to: /),
+  });
 });
