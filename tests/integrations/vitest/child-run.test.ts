@@ -57,7 +57,7 @@ test.for([
     env,
   );
   const vitest = project.vitest('run', '--retry=1');
-  await expect.poll(() => count('GET /wait')).toBe(attempts);
+  await expect.poll(() => count('GET /wait'), { timeout: 180_000 }).toBe(attempts);
   process.kill(-Number(vitest.pid), 'SIGINT');
   await vitest;
   exited.resolve();

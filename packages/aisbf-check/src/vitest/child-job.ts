@@ -7,7 +7,17 @@ import type { RunRecord } from '../record/events.js';
 import { type CheckDescription, checkFrom } from './remote-checks.js';
 import { runInSession, type SessionRunOptions } from './session-run.js';
 
-export const CALLBACKS = ['onEvent', 'onJudged', 'onFinding', 'onWaiting', 'onPending', 'onTestData', 'onWarning', 'onRecordLost'] as const;
+export const CALLBACKS = [
+  'onEvent',
+  'onJudged',
+  'onFinding',
+  'onWaiting',
+  'onPending',
+  'onTestData',
+  'onWarning',
+  'onRecordLost',
+  'onPaceWait',
+] as const;
 
 export interface Callback {
   readonly name: (typeof CALLBACKS)[number];

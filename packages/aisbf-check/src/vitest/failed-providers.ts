@@ -1,14 +1,12 @@
-import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { z } from 'zod';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import type { FailedCall } from '../engine/guard/provider-guard.js';
+import { sessionFile } from './session-folder.js';
 
 /** AISBF disables a provider for this long after repeated failures (the cooldown), and then forgets those failures. */
 const COOLDOWN_MS = DEFAULT_COOLDOWN_SECONDS * 1000;
-const NAME_HASH_DIGITS = 32;
 
 const entrySchema = z.object({ node: z.string(), provider: z.string(), atMs: z.number() });
 
@@ -19,9 +17,8 @@ const entrySchema = z.object({ node: z.string(), provider: z.string(), atMs: z.n
 export class FailedProviders {
   readonly #file: string;
 
-  constructor(folder: string, { name }: Pick<Cluster, 'name'>) {
-    const nameHash = createHash('sha256').update(name).digest('hex').slice(0, NAME_HASH_DIGITS);
-    this.#file = join(folder, `failed-providers-${nameHash}.ndjson`);
+  constructor(folder: string, cluster: Pick<Cluster, 'name'>) {
+    this.#file = sessionFile(folder, 'failed-providers', cluster);
   }
 
   add(calls: readonly FailedCall[], atMs = Date.now()): void {

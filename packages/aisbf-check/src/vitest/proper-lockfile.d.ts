@@ -4,7 +4,7 @@ declare module 'proper-lockfile' {
     readonly realpath?: boolean;
     /** A lock that has not been refreshed for this many milliseconds is taken over. */
     readonly stale?: number;
-    readonly retries?: { readonly retries: number; readonly minTimeout: number; readonly maxTimeout: number };
+    readonly retries?: { readonly retries?: number; readonly forever?: boolean; readonly minTimeout: number; readonly maxTimeout: number };
   }
 
   export function lock(file: string, options?: LockOptions): Promise<() => Promise<void>>;

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { once } from 'es-toolkit';
 import { lock } from 'proper-lockfile';
 import { z } from 'zod';
+import type { Cost } from '../engine/check.js';
 import type { Observation } from '../model/observation.js';
 import type { RunEvent, RunRecord, Spent } from '../record/events.js';
 import { makeFolder } from '../record/make-folder.js';
@@ -18,12 +20,23 @@ const usageSchema = z.object({
   records: z.array(z.string()),
   /** What tests and their retries sent after the run. */
   spent: z.object({ requests: z.number(), completions: z.number(), tokens: z.number().exactOptional(), cost: z.number().exactOptional() }),
+  /** The most that the retry under way may send. */
+  reserved: z.object({ requests: z.number(), completions: z.number() }).optional(),
 });
 type Usage = z.infer<typeof usageSchema>;
 
-/** A test file waits for the lock for up to 1 hour (36,000 retries of 100 ms) while another test file probes the cluster. */
-const LOCK_OPTIONS = { realpath: false, stale: 60_000, retries: { retries: 36_000, minTimeout: 10, maxTimeout: 100 } };
+/** A test file waits for the lock without a limit, because another file's run may wait long for the pace. */
+const LOCK_OPTIONS = { realpath: false, stale: 60_000, retries: { forever: true, minTimeout: 10, maxTimeout: 100 } };
 const KEY_HASH_DIGITS = 32;
+
+async function withLock<T>(path: string, work: (release: () => Promise<void>) => Promise<T>): Promise<T> {
+  const release = once(await lock(path, LOCK_OPTIONS));
+  try {
+    return await work(release);
+  } finally {
+    await release();
+  }
+}
 
 /** Stores a run on disk, so that the workers of one Vitest process can share it. Call its other methods only inside {@link StoredRun.locked}. */
 export class StoredRun {
@@ -36,13 +49,14 @@ export class StoredRun {
     this.#usagePath = `${path}.json`;
   }
 
-  async locked<T>(work: () => Promise<T>): Promise<T> {
-    const release = await lock(this.#recordPath, LOCK_OPTIONS);
-    try {
-      return await work();
-    } finally {
-      await release();
-    }
+  /** `work` may release the lock early. */
+  locked<T>(work: (release: () => Promise<void>) => Promise<T>): Promise<T> {
+    return withLock(this.#recordPath, work);
+  }
+
+  /** Retries take turns by a lock of their own, which they keep while they wait for the pace. */
+  inTurnOfRetries<T>(work: () => Promise<T>): Promise<T> {
+    return withLock(this.#usagePath, work);
   }
 
   /** Reads the stored run, if there is one. It excludes the requests that tests sent later, so that every file gets the same diagnosis. */
@@ -70,18 +84,23 @@ export class StoredRun {
   }
 
   addCaller(caller: string, copyPath: string | undefined): void {
-    const { callers, records, spent } = this.usage;
+    const { usage } = this;
+    const { callers, records } = usage;
     if (copyPath !== undefined && !records.includes(resolve(copyPath))) {
       makeFolder(dirname(copyPath));
       // An earlier copy is the better source, because it also has the requests that tests sent after the run.
       copyFileSync(records[0] ?? this.#recordPath, copyPath);
       records.push(resolve(copyPath));
     }
-    this.#save({ callers: [...callers, caller], records, spent });
+    this.#save({ ...usage, callers: [...callers, caller], records });
   }
 
   totalSpent({ ended }: RunRecord): Spent {
     return addSpent(this.usage.spent, ended?.spent);
+  }
+
+  reserve(reserved: Cost | undefined): void {
+    this.#save({ ...this.usage, reserved });
   }
 
   appendRequests(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {

@@ -1,12 +1,14 @@
-import { pick } from 'es-toolkit';
-import type { RunEvent, RunRecord } from '../record/events.js';
+import { noop, pick } from 'es-toolkit';
+import type { CaseId } from '../model/case-id.js';
+import type { RunEvent, RunRecord, Spent } from '../record/events.js';
 import { assess } from '../run/assess.js';
+import { onlyCases } from '../run/only-cases.js';
 import { type RunChecksResult, selectionOf } from '../run/run-checks.js';
 import { secretsOf } from '../runner/transports/tokens.js';
 import { runInChildProcess } from './child-run.js';
 import { errorOf } from './end-test.js';
 import type { OnRerun } from './options.js';
-import { followUpOptions, OF_VITEST, runInSession, type SessionRunOptions } from './session-run.js';
+import { addSpent, followUpOptions, OF_VITEST, paceNotice, runInSession, type SessionRunOptions } from './session-run.js';
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
 
@@ -54,7 +56,7 @@ async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say 
 }
 
 /** A run that may write test data leaves the worker, so that it can remove that data after Ctrl-C. */
-export const runWhereItCanCleanUp: typeof runInSession = (folder, options) =>
+const runWhereItCanCleanUp: typeof runInSession = (folder, options) =>
   options.cluster.allow.includes('mutates') ? runInChildProcess(folder, options) : runInSession(folder, options);
 
 async function probeAndStore(
@@ -95,17 +97,50 @@ export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
   });
 }
 
-/** Follow-up runs of all files take turns, so together they never exceed a concurrency limit. */
-export function runFollowUp(
-  { subject, runOptions }: SuitePlan,
-  { result: { view }, stored, folder }: SuiteRun,
-  send: (folder: string, options: SessionRunOptions) => Promise<RunChecksResult>,
+const optionsAfter = ({ subject, runOptions }: SuitePlan, { result: { view } }: SuiteRun, spent: Spent): SessionRunOptions =>
+  followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent);
+
+function addToRecord({ result, stored }: SuiteRun, { view: { record } }: RunChecksResult): void {
+  stored.appendRequests(result.view.record, record.observations, record.ended?.spent);
+}
+
+/** Sends a test's own request. Those of all files take turns, so together they never exceed a concurrency limit. */
+export function runRequest(
+  plan: SuitePlan,
+  run: SuiteRun,
+  adjustOptions: (options: SessionRunOptions) => SessionRunOptions,
 ): Promise<RunChecksResult> {
+  const { stored, folder } = run;
   return stored.locked(async () => {
-    const spent = stored.totalSpent(view.record);
-    const options = followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent);
-    const result = await send(folder, options);
-    stored.appendRequests(view.record, result.view.record.observations, result.view.record.ended?.spent);
+    const spent = addSpent(stored.totalSpent(run.result.view.record), stored.usage.reserved);
+    const result = await runInSession(folder, { ...adjustOptions(optionsAfter(plan, run, spent)), neverWaits: true });
+    addToRecord(run, result);
+    return result;
+  });
+}
+
+/** Sends test cases again. Once the retry waits for the pace, the requests of tests may go, because Vitest limits their time. */
+export function runRetry(plan: SuitePlan, run: SuiteRun, cases: ReadonlySet<CaseId>): Promise<RunChecksResult> {
+  const { stored, folder, cancellation } = run;
+  const printWait = paceNotice();
+  return stored.inTurnOfRetries(async () => {
+    const result = await stored.locked((release) =>
+      runWhereItCanCleanUp(folder, {
+        ...optionsAfter(plan, run, stored.totalSpent(run.result.view.record)),
+        checks: onlyCases(plan.subject.checks, cases),
+        cancellation,
+        onEvent: (event) => event.type === 'planned' && stored.reserve(event.worstCase),
+        onPaceWait(limit) {
+          printWait(limit);
+          // The lock awaits this promise too.
+          release().catch(noop);
+        },
+      }),
+    );
+    await stored.locked(async () => {
+      stored.reserve(undefined);
+      addToRecord(run, result);
+    });
     return result;
   });
 }

@@ -3,7 +3,6 @@ import { test } from 'vitest';
 import { SPECS_CHECK } from '../model/spec.js';
 import { terminalText } from '../report/terminal-text.js';
 import { settleAssessment } from '../run/assess.js';
-import { onlyCases } from '../run/only-cases.js';
 import { isCaseSelected } from '../runner/plan.js';
 import { specOf } from '../specs/spec-of.js';
 import { CaseOutcomes } from './case-outcomes.js';
@@ -15,7 +14,7 @@ import { remarkNotices } from './remark-notices.js';
 import { createRetry } from './retries.js';
 import { nothingSentTests, skippedSpecNotices } from './skipped-specs.js';
 import type { SuitePlan } from './suite-plan.js';
-import { runFollowUp, runWhereItCanCleanUp, type SuiteRun } from './suite-run.js';
+import { runRetry, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
 
 /** @throws if all test files share the run, and the filters of this file select nothing */
@@ -34,11 +33,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   }
   const mustRunOneOf = selected.some(({ test }) => test.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;
   const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true, mustRunOneOf });
-  const retry = createRetry(outcomes, (cases) =>
-    runFollowUp(plan, run, (folder, options) =>
-      runWhereItCanCleanUp(folder, { ...options, checks: onlyCases(plan.subject.checks, cases), cancellation: run.cancellation }),
-    ),
-  );
+  const retry = createRetry(outcomes, (cases) => runRetry(plan, run, cases));
   for (const finding of findingTests(outcomes)) defineFindingTest(finding, retry);
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   // A test that lacks `spends` fails by itself, and only in the files that select it.

@@ -1,8 +1,9 @@
 import type { Finding } from '../../model/finding.js';
 import { plural } from '../../model/plural.js';
 import type { TestCase } from '../../model/test-case.js';
-import type { RunEvent } from '../../record/events.js';
+import type { PaceWait, RunEvent } from '../../record/events.js';
 import { oneLine } from '../../report/one-line.js';
+import { paceWaitText } from '../../report/pace-text.js';
 import { createProgress } from '../../report/progress.js';
 import { targetText } from '../../report/specs/test-name.js';
 import { terminalText } from '../../report/terminal-text.js';
@@ -38,6 +39,7 @@ export class RunUpdates implements Disposable {
   readonly progress = createProgress({ write: (line) => this.#announce(line.trimEnd()) });
   readonly #announcedSpecs = new Set<string>();
   readonly #announcements: string[] = [];
+  #paceWait: string | undefined;
   #isQuiet = true;
   #quietTimer: NodeJS.Timeout | undefined;
   #scheduled: NodeJS.Immediate | undefined;
@@ -55,6 +57,12 @@ export class RunUpdates implements Disposable {
       this.#flush();
     }, QUIET_MS);
   }
+
+  readonly paceWait = (limit?: PaceWait['limit']): void => {
+    this.#paceWait = limit && terminalText(paceWaitText(limit));
+    this.progress.paceWait(limit);
+    this.#schedule();
+  };
 
   /** From now on, Vitest shows the results. */
   complete(findings: readonly Finding[]): void {
@@ -85,7 +93,7 @@ export class RunUpdates implements Disposable {
     const results = [...specs].flatMap(([name, group]) => resultLines(name, group));
     if (results.length > 0) this.send({ kind: 'results', lines: [`Interrupted: ${count}.`, ...results].map(terminalText) });
     if (this.#isQuiet) return;
-    this.send({ kind: 'count', text: count });
+    this.send({ kind: 'count', text: this.#paceWait === undefined ? count : `${count} · ${this.#paceWait}` });
     for (const [name, { failed }] of specs) {
       if (this.#announcedSpecs.has(name)) continue;
       const unexplained = failed.find((testCase) => !this.progress.announcedFindings.some((cause) => mayExplain(cause, testCase)));
