@@ -66,7 +66,7 @@ test('only a chat that the lab completed gets a spec, and the others are named',
   expect(log).toMatch(/No spec for a chat with rotation\/retired as desk .*--config/);
   expect(log).toMatch(/No spec for a chat with rotation\/triage as guest .*its role/);
   expect(log).toContain('No spec for POST /api/u/desk/responses');
-  expect(log).toContain('No spec for a chat with rotation/claims as desk (status 200)');
+  expect(log).toContain('No spec for a chat with rotation/claims as desk (status 200): the reply is truncated');
   expect(text.match(/- name:/g)).toHaveLength(1);
   expect(exitCode).toBe(0);
 });
