@@ -14,11 +14,11 @@ const observationsSchema = z.strictObject({
 
 const releaseSchema = z.strictObject({
   release: z.string().regex(/^\d+\.\d+\.\d+$/),
-  /** Whether the lab can install and start it. */
+  /** Whether the lab can install it from PyPI. Real nodes of any other release need the option `python`. */
   supported: z.boolean(),
   /** True for the release that is used unless another is named. */
   default: z.boolean(),
-  /** The ids of the release's known bugs. */
+  /** The ids of the release's known bugs, and of the behaviours that earlier releases lack. */
   quirks: z.array(z.string()),
   /** The observed results, which `npm run update -- contracts` writes. They are absent until the tests have run on this release. */
   seen: observationsSchema.optional(),

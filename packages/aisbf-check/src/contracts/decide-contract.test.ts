@@ -55,7 +55,7 @@ describe('the contract that `auto` selects', () => {
 
 it.each([
   ['0.99.92.post1', '0.99.92', false],
-  ['0.99.999', '0.99.999', true],
+  ['0.999.0', '0.999.0', true],
   ['1.0.0', '1.0.0', true],
   ['2.1rc1', '2.1.0', true],
 ])('nodes of version %s are judged as release %s', (version, release, isNewer) => {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { assertEncodable } from './encodable.js';
-import { isList, isObject, type Json, stringOrEmpty } from './json.js';
+import { isList, isObject, type Json, type JsonObject, jsonProperty, stringOrEmpty } from './json.js';
 import { pythonFloatText, pythonJsonDumps, pythonRepr, roundHalfEven } from './python.js';
 
 // Real AISBF is written in Python. `pythonRepr`, `pythonJsonDumps` and `pythonFloatText` format values as Python does, so that the cache keys are identical.
@@ -16,6 +16,8 @@ export interface CacheKeyInput {
   readonly maxTokens?: number | null | undefined;
   readonly tools?: Json | undefined;
   readonly toolChoice?: Json | undefined;
+  /** Whether images and other attachments are part of the key. */
+  readonly hasMedia?: boolean;
 }
 
 export function md5(text: string): string {
@@ -23,20 +25,30 @@ export function md5(text: string): string {
   return createHash('md5').update(text, 'utf8').digest('hex');
 }
 
-/** Images are not part of the key. */
-function contentText(content: Json | undefined): string {
+function mediaTexts(part: JsonObject): readonly string[] {
+  for (const key of ['image_url', 'video_url', 'audio_url']) {
+    const url = stringOrEmpty(jsonProperty(part[key], 'url') ?? part[key]);
+    if (url !== '') return [`${key}:${url}`];
+  }
+  const type = stringOrEmpty(part['type']);
+  return ['input_audio', 'file', 'input_image'].includes(type) ? [`${type}:${pythonJsonDumps(part, { sortKeys: true })}`] : [];
+}
+
+function contentText(content: Json | undefined, hasMedia: boolean): string {
   if (typeof content === 'string') return content;
   if (!isList(content)) return pythonRepr(content);
   return content
     .flatMap((part) => {
       if (typeof part === 'string') return [part];
-      return isObject(part) && part['type'] === 'text' ? [stringOrEmpty(part['text'])] : [];
+      if (!isObject(part)) return [];
+      if (part['type'] === 'text') return [stringOrEmpty(part['text'])];
+      return hasMedia ? mediaTexts(part) : [];
     })
     .join(' ');
 }
 
-const messageText = (message: Json): string =>
-  isObject(message) ? `${stringOrEmpty(message['role'])}:${contentText(message['content'])}` : '';
+const messageText = (message: Json, hasMedia = false): string =>
+  isObject(message) ? `${stringOrEmpty(message['role'])}:${contentText(message['content'], hasMedia)}` : '';
 
 function temperatureText(temperature: number | null | undefined): string {
   if (temperature === null) return 'None';
@@ -49,10 +61,11 @@ function toolChoiceText(choice: Json): string {
 
 /** Computes the key of a cached response as real AISBF does, without the Redis prefix (docs/internals/aisbf 5.3). */
 export function cacheKey(input: CacheKeyInput): string {
+  const messageTexts = input.messages.map((message) => messageText(message, input.hasMedia));
   const parts = [
     `endpoint:${input.endpoint}`,
     `model:${input.model}`,
-    `msgs:${md5(input.messages.map(messageText).join('\n')).slice(0, 16)}`,
+    `msgs:${md5(messageTexts.join('\n')).slice(0, 16)}`,
     `temp:${temperatureText(input.temperature)}`,
   ];
   if (input.maxTokens !== undefined && input.maxTokens !== null) parts.push(`max_tokens:${input.maxTokens}`);

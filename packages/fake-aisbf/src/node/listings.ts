@@ -100,7 +100,7 @@ export async function providersHealth(node: FakeNode): Promise<JsonObject> {
   for (const id of node.config.providers.keys()) {
     try {
       const provider = await buildProvider(node, id, NO_USER);
-      health[id] = { status: provider.state.disabledReason() ? 'unavailable' : 'ok' };
+      health[id] = { status: provider.state.health() };
     } catch (error) {
       health[id] = { status: 'error', detail: messageOf(error) };
     }

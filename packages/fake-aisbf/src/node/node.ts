@@ -5,8 +5,10 @@ import { SimulatedEventLoopBlock } from './gate.js';
 import { LoginFailures } from './login-failures.js';
 import { ResponseSwapper } from './mixed-responses.js';
 import type { FakeNodeOptions } from './options.js';
+import { ProviderLocks } from './provider-locks.js';
 import type { ErrorTracking } from './provider-state.js';
 import type { QuirkOrFaultId } from './quirks.js';
+import { RequestWindows } from './rate-limit.js';
 import type { ResponseCache } from './response-cache.js';
 import type { UpstreamClient } from './upstream-client.js';
 import { UserHandlers } from './user-handlers.js';
@@ -29,6 +31,9 @@ export interface FakeNode {
   readonly roundRobin: Map<string, number>;
   /** The failure count and cooldown of each global provider, by its id. */
   readonly tracking: Map<string, ErrorTracking>;
+  readonly locks: ProviderLocks;
+  /** The recent calls that named a provider directly. */
+  readonly directCalls: RequestWindows;
   /** The choices of autoselects, cached for an hour. */
   readonly selections: Map<string, { readonly id: string; readonly until: number }>;
   /** The context of each long chat with an autoselect, by its opening. */
@@ -37,7 +42,8 @@ export interface FakeNode {
 
 type NodeDependencies = Pick<FakeNode, 'options' | 'config' | 'quirks' | 'database' | 'cache' | 'responses' | 'upstream' | 'log'>;
 
-export function makeNode(dependencies: NodeDependencies): FakeNode {
+/** @param lockFile without it, a lock of a provider ends with the node */
+export function makeNode(dependencies: NodeDependencies, lockFile?: string): FakeNode {
   return {
     ...dependencies,
     gate: new SimulatedEventLoopBlock(),
@@ -46,6 +52,8 @@ export function makeNode(dependencies: NodeDependencies): FakeNode {
     loginFailures: new LoginFailures(),
     roundRobin: new Map(),
     tracking: new Map(),
+    locks: new ProviderLocks(dependencies.log, lockFile),
+    directCalls: new RequestWindows(),
     selections: new Map(),
     conversations: new Map(),
   };

@@ -1,6 +1,7 @@
 import type { ProviderConfig } from './config.js';
 import type { Json, JsonObject } from './json.js';
 import { isObject } from './json.js';
+import type { FakeNode } from './node.js';
 
 // This file formats a provider for the listing that an admin user gets. That listing shows every field, with defaults for unconfigured ones.
 
@@ -55,10 +56,11 @@ const nulls = (fields: readonly string[]): JsonObject => Object.fromEntries(fiel
 /** Copies a value from a configuration file, which can only contain JSON, and gives it the type `Json`. */
 const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null));
 
-export function dumpProvider(config: ProviderConfig): JsonObject {
+export function dumpProvider({ quirks }: FakeNode, config: ProviderConfig): JsonObject {
   const models = (config.models ?? []).map((model) => asJson({ ...nulls(modelFields), nsfw: false, privacy: false, ...model }));
   const completeConfig = asJson({
     rate_limit: 0,
+    ...(quirks.has('direct-calls-limited') && { client_rate_limit_rps: 0, client_rate_limit_rpm: 0, client_rate_limit_rph: 0 }),
     ...nulls(providerFields),
     enable_native_caching: false,
     min_cacheable_tokens: 1024,

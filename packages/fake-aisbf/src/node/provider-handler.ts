@@ -58,11 +58,14 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
   const state = await ProviderState.load({
     providerId: id,
     userId,
+    apiKey: config.api_key,
     // Real AISBF reads the cooldown from the global provider with this id, even for a user's provider.
     cooldownSeconds: node.config.providers.get(id)?.default_error_cooldown ?? defaultCooldownSeconds,
     tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : failureCounterOf(node, id),
     cache: node.cache,
     database: node.database,
+    locks: node.locks,
+    quirks: node.quirks,
     log: node.log,
   });
   const context: ProviderCallContext = { node, id, config, state };

@@ -1,5 +1,8 @@
 import type { CacheManager } from './cache-manager.js';
 import type { NodeDatabase } from './database.js';
+import type { LockedProvider, ProviderLocks } from './provider-locks.js';
+import type { QuirkOrFaultId } from './quirks.js';
+import { isAboutRequest, isDenial, statusOf } from './upstream-error.js';
 
 /** Failures of one provider as this process counts them. */
 export interface ErrorTracking {
@@ -13,16 +16,16 @@ const FAILURES_BEFORE_COOLDOWN = 3;
 /** The cache entry of a cooldown outlives the cooldown by this long. */
 const CACHE_MARGIN_SECONDS = 60;
 
-export type DisabledReason = { readonly kind: 'manual' } | { readonly kind: 'cooldown' | 'usage-limit'; readonly secondsLeft: number };
+export type DisabledReason =
+  { readonly kind: 'manual' } | { readonly kind: 'locked' } | { readonly kind: 'cooldown' | 'usage-limit'; readonly secondsLeft: number };
 
-export interface ProviderStateParts {
-  readonly providerId: string;
-  /** Null for a global provider. */
-  readonly userId: number | null;
+export interface ProviderStateParts extends LockedProvider {
   readonly cooldownSeconds: number;
   readonly tracking: ErrorTracking;
   readonly cache: CacheManager;
   readonly database: NodeDatabase;
+  readonly locks: ProviderLocks;
+  readonly quirks: ReadonlySet<QuirkOrFaultId>;
   readonly log: (line: string) => void;
 }
 
@@ -57,7 +60,7 @@ export async function isDisabledInSharedCache(
   return typeof until === 'number' && until > Date.now() / 1000;
 }
 
-/** Tracks whether a provider is disabled: manually, by a cooldown after failures, or by a usage limit. It is loaded for each request. */
+/** Tracks whether a provider is disabled: manually, by a lock, by a cooldown after failures, or by a usage limit. It is loaded for each request. */
 export class ProviderState {
   private constructor(
     private readonly parts: ProviderStateParts,
@@ -75,11 +78,13 @@ export class ProviderState {
       await orElse(cache.set(manualKey(userId, providerId), manual === true, TEN_YEARS_SECONDS), undefined);
     }
     const usageUntil = await orElse(database.usageDisabledUntil(userId, providerId), undefined);
-    return new ProviderState(parts, manual === true, usageUntil);
+    // A release with switches in its rotations still copies the flag to the cache, but ignores it.
+    return new ProviderState(parts, manual === true && !parts.quirks.has('switches-per-rotation'), usageUntil);
   }
 
   disabledReason(): DisabledReason | undefined {
     const now = Date.now() / 1000;
+    if (this.parts.locks.holds(this.parts)) return { kind: 'locked' };
     if (this.isManuallyDisabled) return { kind: 'manual' };
     const { disabledUntil } = this.parts.tracking;
     if (disabledUntil !== null && disabledUntil > now) return { kind: 'cooldown', secondsLeft: Math.floor(disabledUntil - now) };
@@ -93,6 +98,25 @@ export class ProviderState {
     return undefined;
   }
 
+  /** Returns the provider's status in the listings of health. */
+  health(): 'ok' | 'unavailable' | 'needs_reauth' {
+    const reason = this.disabledReason();
+    if (reason === undefined) return 'ok';
+    return reason.kind === 'locked' ? 'needs_reauth' : 'unavailable';
+  }
+
+  /** Whether the release leaves this error out of the count, as one that the request or the key has caused. */
+  excuses(error: unknown): boolean {
+    return this.parts.quirks.has('rejections-not-counted') && (isDenial(error) || isAboutRequest(statusOf(error)));
+  }
+
+  /** Locks the provider after a denial. That ends its cooldown, and resets its count. */
+  async lock(denial: unknown): Promise<void> {
+    this.parts.locks.lock(this.parts, statusOf(denial) ?? null);
+    this.parts.tracking.failures = 0;
+    if (this.parts.tracking.disabledUntil !== null) await this.endOwnCooldown();
+  }
+
   /** Once the count has reached the threshold, every failure starts a new cooldown. */
   async recordFailure(): Promise<void> {
     this.parts.tracking.failures += 1;
@@ -102,8 +126,8 @@ export class ProviderState {
 
   async recordSuccess(): Promise<void> {
     this.parts.tracking.failures = 0;
-    this.parts.tracking.disabledUntil = null;
-    await endCooldown(this.parts.cache, this.parts.userId, this.parts.providerId);
+    this.parts.locks.end(this.parts);
+    await this.endOwnCooldown();
   }
 
   /** Starts a cooldown in this process, and shares it with other nodes through the cache. */
@@ -112,6 +136,11 @@ export class ProviderState {
     this.parts.tracking.disabledUntil = until;
     const ttlSeconds = Math.max(1, Math.floor(seconds)) + CACHE_MARGIN_SECONDS;
     await orElse(this.parts.cache.set(this.key, until, ttlSeconds), undefined);
+  }
+
+  private endOwnCooldown(): Promise<void> {
+    this.parts.tracking.disabledUntil = null;
+    return endCooldown(this.parts.cache, this.parts.userId, this.parts.providerId);
   }
 
   private get key(): string {

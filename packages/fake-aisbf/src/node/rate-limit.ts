@@ -10,9 +10,29 @@ const windows = [
   { key: 'requests_per_hour', seconds: 3600 },
 ] as const;
 
+/** Remembers the times of recent requests, in a sliding window for each bucket. */
+export class RequestWindows {
+  private readonly requestTimes = new Map<string, readonly number[]>();
+
+  /**
+   * Counts a request, unless its bucket is full. A limit of 0 means unlimited.
+   * @returns for a full bucket, the seconds until the oldest request leaves the window
+   */
+  count(bucket: string, limit: number, seconds: number, now: number = Date.now()): number | undefined {
+    if (limit <= 0) return undefined;
+    const timesInWindow = (this.requestTimes.get(bucket) ?? []).filter((time) => now - time < seconds * 1000);
+    if (timesInWindow.length >= limit) {
+      const oldestAgeSeconds = (now - (timesInWindow[0] ?? now)) / 1000;
+      return Math.floor(seconds - oldestAgeSeconds) + 1;
+    }
+    this.requestTimes.set(bucket, [...timesInWindow, now]);
+    return undefined;
+  }
+}
+
 /** Limits clients by token or address. Counts are per process, so n nodes together allow n times the limit. */
 export class RateLimiter {
-  private readonly requestTimes = new Map<string, readonly number[]>();
+  private readonly requests = new RequestWindows();
 
   constructor(private readonly settings: AisbfConfig['client_rate_limiting']) {}
 
@@ -22,16 +42,8 @@ export class RateLimiter {
     if (!this.settings.enabled || isExempt) return undefined;
     const kind = /^\/(api|mcp)\//.test(path) || path === '/v1/models' ? 'api' : 'general';
     for (const { key, seconds } of windows) {
-      const bucket = `${kind}:${client}:${key}`;
-      const timesInWindow = (this.requestTimes.get(bucket) ?? []).filter((time) => now - time < seconds * 1000);
-      const limit = this.settings[kind][key];
-      const isUnlimited = limit <= 0;
-      if (isUnlimited) continue;
-      if (timesInWindow.length >= limit) {
-        const oldestAgeSeconds = (now - (timesInWindow[0] ?? now)) / 1000;
-        return { retryAfter: Math.floor(seconds - oldestAgeSeconds) + 1 };
-      }
-      this.requestTimes.set(bucket, [...timesInWindow, now]);
+      const retryAfter = this.requests.count(`${kind}:${client}:${key}`, this.settings[kind][key], seconds, now);
+      if (retryAfter !== undefined) return { retryAfter };
     }
     return undefined;
   }

@@ -11,7 +11,7 @@ const json = (body: unknown): Response => Response.json(body);
 
 function addStatusRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get('/', () => json(global.rootListing(node)));
-  app.get('/health', () => json({ status: 'ok' }));
+  app.get('/health', () => json(node.locks.health()));
   const versionPaths = node.quirks.has('lacks-version') ? [] : ['/version', '/api/version', '/v1/version'];
   for (const path of versionPaths) app.get(path, () => json({ version: node.options.release }));
   app.get('/api/v1/cache/stats', () => json({ status: 'unavailable' }));

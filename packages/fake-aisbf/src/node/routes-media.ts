@@ -1,5 +1,6 @@
 import type { Hono } from 'hono';
 import type { ProviderConfig } from './config.js';
+import { admitDirectCall } from './direct-calls.js';
 import { assertEncodable } from './encodable.js';
 import { HttpError, messageOf } from './http-error.js';
 import { isObject, type JsonObject, stringOrEmpty } from './json.js';
@@ -76,7 +77,7 @@ async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string,
   if (config === undefined) throw new HttpError(404, `Provider '${id}' not found`);
   const noUser = null;
   const provider = await buildProvider(node, id, noUser);
-  if (provider.state.disabledReason()) throw new HttpError(503, 'Provider temporarily unavailable');
+  admitDirectCall(node, provider);
   if (!node.quirks.has('embeddings-fail')) {
     // Without the bug, the request is forwarded. The configured endpoint may already end in `/v1`.
     const baseUrl = endpointOf(config).replace(/(\/v1)?\/*$/, '');

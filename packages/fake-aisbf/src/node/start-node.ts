@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { openCacheManager } from './cache-manager.js';
 import { readNodeConfig } from './config.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
@@ -38,5 +39,6 @@ export async function startNode({ options, quirks, home, log }: StartOptions): P
     openResponseCache(config.aisbf.response_cache, log, options.retryDelays),
   ]);
   const database = quirks.has('keeps-tokens') ? keepingTokens(plainDatabase) : plainDatabase;
-  return makeNode({ options, config, quirks, database, cache, responses, upstream: upstreamClient(options.retryDelays), log });
+  const lockFile = quirks.has('denial-locks-provider') ? join(home, '.aisbf', 'needs_reauth.json') : undefined;
+  return makeNode({ options, config, quirks, database, cache, responses, upstream: upstreamClient(options.retryDelays), log }, lockFile);
 }

@@ -12,6 +12,20 @@ export class UpstreamError extends Error {
   }
 }
 
+export const statusOf = (error: unknown): number | undefined => (error instanceof UpstreamError ? error.status : undefined);
+
+const says = (error: unknown, pattern: RegExp): boolean => error instanceof UpstreamError && pattern.test(error.message);
+
+export const isTimeout = (error: unknown): boolean => says(error, /^Request timed out/);
+export const isBrokenConnection = (error: unknown): boolean =>
+  says(error, /^(Connection error|All connection attempts failed|peer closed connection)/);
+
+/** Whether the provider returned 401 or 403. The error of a stream of `kilo` has its status only in its text. */
+export const isDenial = (error: unknown): boolean => [401, 403].includes(statusOf(error) ?? 0) || says(error, /streaming error \(40[13]\)/);
+
+/** Whether a status says nothing about the provider's health, for a release with the quirk `rejections-not-counted`. */
+export const isAboutRequest = (status: number | undefined): boolean => [400, 404, 413, 415, 422, 429].includes(status ?? 0);
+
 const NON_RETRYABLE_STATUSES = new Set([400, 401, 402, 403, 404, 405, 422]);
 
 /**

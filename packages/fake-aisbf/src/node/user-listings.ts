@@ -81,7 +81,10 @@ export async function userProviders(node: FakeNode, session: Session): Promise<J
     providers: Object.fromEntries([
       ...global.map(([id, config]) => {
         const { name, type, endpoint, models } = config;
-        return [id, { name, type, endpoint, models_count: models?.length ?? 0, config: dumpProvider(config), source: 'global' }] as const;
+        return [
+          id,
+          { name, type, endpoint, models_count: models?.length ?? 0, config: dumpProvider(node, config), source: 'global' },
+        ] as const;
       }),
       ...personal.map(
         (id) => [id, { name: id, type: 'unknown', endpoint: null, models_count: 0, config: {}, ...ownSourceField(session) }] as const,
@@ -183,7 +186,7 @@ export async function userProvidersHealth(node: FakeNode, session: Session): Pro
   for (const id of [...node.config.providers.keys(), ...(await node.users.providers(userId)).keys()]) {
     try {
       const provider = await buildProvider(node, id, userId);
-      health[id] = { status: provider.state.disabledReason() ? 'unavailable' : 'ok' };
+      health[id] = { status: provider.state.health() };
     } catch (error) {
       health[id] = { status: 'error', detail: messageOf(error) };
     }

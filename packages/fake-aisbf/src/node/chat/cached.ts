@@ -4,13 +4,14 @@ import type { FakeNode } from '../node.js';
 import type { ChatRequest } from './chat-types.js';
 
 /** @param endpoint the endpoint of the provider that the chat names, or '' if it names a route */
-export const keyOf = (request: ChatRequest, endpoint: string): string => cacheKey({ ...request, endpoint, model: request.model ?? '' });
+const keyOf = ({ quirks }: FakeNode, request: ChatRequest, endpoint: string): string =>
+  cacheKey({ ...request, endpoint, model: request.model ?? '', hasMedia: quirks.has('media-in-cache-key') });
 
 /** A cache failure counts as a miss, and streams are never cached. */
 export async function readCached(node: FakeNode, request: ChatRequest, endpoint: string): Promise<JsonObject | undefined> {
   if (request.stream) return undefined;
   try {
-    return await node.responses.get(keyOf(request, endpoint));
+    return await node.responses.get(keyOf(node, request, endpoint));
   } catch (error) {
     node.log(`Response cache check failed: ${String(error)}`);
     return undefined;
@@ -20,7 +21,7 @@ export async function readCached(node: FakeNode, request: ChatRequest, endpoint:
 export async function writeCached(node: FakeNode, request: ChatRequest, endpoint: string, body: JsonObject): Promise<void> {
   if (request.stream || 'error' in body) return;
   try {
-    await node.responses.set(keyOf(request, endpoint), body);
+    await node.responses.set(keyOf(node, request, endpoint), body);
   } catch (error) {
     node.log(`Response cache set failed: ${String(error)}`);
   }

@@ -1,11 +1,10 @@
 import type { ProviderConfig } from '../config.js';
-import { HttpError, messageOf } from '../http-error.js';
+import { admitDirectCall, failedCallError, forwards429, lockedBody, locksOnDirectCall } from '../direct-calls.js';
+import { messageOf } from '../http-error.js';
 import type { JsonObject } from '../json.js';
 import { endpointOf, type FakeNode } from '../node.js';
 import { buildProvider, type ProviderHandler } from '../provider-handler.js';
-import type { DisabledReason } from '../provider-state.js';
 import { pythonJsonDumps } from '../python.js';
-import { UpstreamError } from '../upstream-error.js';
 import { readCached, writeCached } from './cached.js';
 import { type Caller, type ChatRequest, type ChatResponse, type ChatResult, estimateTokens } from './chat-types.js';
 import { chatWithinLimit } from './long-prompts.js';
@@ -24,19 +23,16 @@ export interface DirectChat {
   readonly caller: Caller | null;
 }
 
-function disabledProviderMessage(node: FakeNode, id: string, reason: DisabledReason): string {
-  if (node.quirks.has('unavailable-says-nothing')) return 'Provider temporarily unavailable';
-  if (reason.kind === 'manual') return `Provider '${id}' is manually disabled from the dashboard (re-enable it there)`;
-  if (reason.kind === 'cooldown') return `Provider '${id}' is in failure cooldown for another ${reason.secondsLeft}s`;
-  return `Provider '${id}' is disabled by a usage limit for another ${reason.secondsLeft}s`;
-}
-
 async function requireEnabledProvider(chat: DirectChat): Promise<ProviderHandler> {
   const { node, providerId, ownerId } = chat;
   const provider = await buildProvider(node, providerId, ownerId);
-  const reason = provider.state.disabledReason();
-  if (reason) throw new HttpError(503, disabledProviderMessage(node, providerId, reason));
+  admitDirectCall(node, provider);
   return provider;
+}
+
+async function recordError(node: FakeNode, provider: ProviderHandler, error: unknown): Promise<void> {
+  if (locksOnDirectCall(node, provider, error)) await provider.state.lock(error);
+  else if (!provider.state.excuses(error)) await provider.state.recordFailure();
 }
 
 /** Adds the size of the prompt, which AISBF reports in the completions that it builds itself. */
@@ -50,7 +46,7 @@ function withoutPrefix(request: ChatRequest, providerId: string): ChatRequest {
   return model?.startsWith(`${providerId}/`) ? { ...request, model: model.slice(providerId.length + 1) } : request;
 }
 
-/** @throws HttpError 503 during a cooldown, or 500 (or 429) with the provider's message; a plain error if the provider cannot be built */
+/** @throws HttpError if the node refuses the call or the provider fails; a plain error if the provider cannot be built */
 export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const { node, providerId, caller, request } = chat;
   const startedAt = performance.now();
@@ -70,11 +66,9 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
     if (usageDetails) await recordResponseUsage(node, usageDetails, result);
     return { ...result, executed: true };
   } catch (cause) {
-    const shouldForward429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;
-    if (!shouldForward429) await provider.state.recordFailure();
+    if (!forwards429(node, cause)) await recordError(node, provider, cause);
     if (usageDetails) await recordEstimatedUsage(node, usageDetails, cause instanceof Error ? cause.name : 'Exception');
-    const providerWasCalled = true;
-    throw new HttpError(shouldForward429 ? 429 : 500, messageOf(cause), { cause }, providerWasCalled);
+    throw failedCallError(node, provider, cause);
   }
 }
 
@@ -93,10 +87,11 @@ async function* directChunks(chat: DirectChat, provider: ProviderHandler): Async
     const errorType = null;
     if (usageDetails) await recordEstimatedUsage(node, usageDetails, errorType);
   } catch (error) {
-    await provider.state.recordFailure();
+    await recordError(node, provider, error);
     if (usageDetails) await recordEstimatedUsage(node, usageDetails, error instanceof Error ? error.name : 'Exception');
     // The status has already been sent, so only this event shows the failure to the client.
-    yield `data: ${pythonJsonDumps({ error: messageOf(error) })}\n\n`;
+    const event = locksOnDirectCall(node, provider, error) ? lockedBody(providerId) : { error: messageOf(error) };
+    yield `data: ${pythonJsonDumps(event)}\n\n`;
   }
 }
 

@@ -1,9 +1,9 @@
 import type { RotationConfig } from '../config.js';
 import { messageOf } from '../http-error.js';
 import type { FakeNode } from '../node.js';
-import { buildProvider, type ProviderHandler } from '../provider-handler.js';
+import type { ProviderHandler } from '../provider-handler.js';
 import { pythonJsonDumps } from '../python.js';
-import { isNonRetryable } from '../upstream-error.js';
+import { isDenial, isNonRetryable } from '../upstream-error.js';
 import { readCached, writeCached } from './cached.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { enterRoute, isRouteFailure } from './delegation.js';
@@ -12,7 +12,7 @@ import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, with
 import { chatWithinLimit, exceeds, streamOfLongPrompt } from './long-prompts.js';
 import { assertUsableLimits } from './member-values.js';
 import { allAttemptsFailedResponse, maxAttempts, noProviderAvailableResponse } from './rotation-errors.js';
-import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
+import { availableMembers, buildMember, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
 import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
 
 /** Only the cache key of a chat with one named provider contains an endpoint. */
@@ -98,6 +98,14 @@ async function attemptStream(attempt: Attempt): Promise<ChatResult> {
   return { kind: 'stream', status: 200, headers, chunks: chunksOf(attempt, first, chunks) };
 }
 
+/** Returns whether the candidate is worth another attempt. */
+async function recordError({ chat: { node }, provider: { state } }: Attempt, error: unknown): Promise<boolean> {
+  if (node.quirks.has('denial-locks-provider') && isDenial(error)) await state.lock(error);
+  if (isNonRetryable(error) || (node.quirks.has('unusable-member-skipped') && state.disabledReason())) return false;
+  await state.recordFailure();
+  return true;
+}
+
 async function tryCandidates(chat: RotationChat, startedAt: number): Promise<ChatResult> {
   const { node, rotation, owner, request } = chat;
   const failedChat = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
@@ -119,9 +127,12 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
       exhaustedCandidates.push(candidate);
       continue;
     }
-    const provider = await buildProvider(node, candidate.provider, owner.ownerId);
-    // The release wastes the attempt here and does not move on to the next candidate.
-    if (provider.state.disabledReason()) continue;
+    const provider = await buildMember(node, candidate.provider, owner);
+    if (provider === undefined || provider.state.disabledReason()) {
+      // Earlier releases waste their remaining attempts on this candidate.
+      if (node.quirks.has('unusable-member-skipped')) exhaustedCandidates.push(candidate);
+      continue;
+    }
     const notice = rotation.notify_on_failover ? failoverNotice(chat.rotationId, preferred, candidate) : undefined;
     const current: Attempt = { chat, candidate, provider, notice, startedAt };
     try {
@@ -131,9 +142,8 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
       lastError = messageOf(error);
       const failures = (failuresByCandidate.get(candidate) ?? 0) + 1;
       failuresByCandidate.set(candidate, failures);
-      const isPermanent = isNonRetryable(error);
-      if (!isPermanent) await provider.state.recordFailure();
-      if (isPermanent || failures >= maxAttemptsPerModel) exhaustedCandidates.push(candidate);
+      const isRetryable = await recordError(current, error);
+      if (!isRetryable || failures >= maxAttemptsPerModel) exhaustedCandidates.push(candidate);
     }
   }
   const execution = { caller: chat.caller, providerId: 'rotation', model: chat.rotationId, messages: request.messages, startedAt };

@@ -38,7 +38,7 @@ goesRed(sameVersion, [
 
 describe('where no release is declared', () => {
   const resultsOf = (options: RerunOptions) => rerun({ record: healthyWithout('release'), checks: [sameVersion], ...options }).results;
-  const newer = [instead(version('aisbf-2'), answered(200, { version: '0.99.999' }))];
+  const newer = [instead(version('aisbf-2'), answered(200, { version: '0.999.0' }))];
 
   test.each([
     ['one of three nodes', 3, 'differs', 'ok'],
