@@ -12,6 +12,7 @@ export type { ListeningServer } from '../components/net/http-server.js';
 export { duplicatingMiddleware } from '../components/net/repeating-hop.js';
 export { acceptsConnections, probeTcpPort } from '../components/net/tcp.js';
 export { logInToDashboard } from '../components/nodes/dashboard.js';
+export { deleteProviderLocks } from '../components/nodes/provider-locks.js';
 export { tokenCheckPath } from '../components/nodes/ready.js';
 export type { Mariadb } from '../components/stores/mariadb.js';
 export { NODE_PORT, type NodeExtras } from '../engines/docker/docker-node.js';
@@ -24,6 +25,7 @@ export type { LabNode, NodeWorker, SecondMysql } from '../model/lab-parts.js';
 export { LabNotStarted } from '../support/errors.js';
 export { type Reply, send } from '../support/send.js';
 export { type WaitOptions, waitUntil } from '../support/wait-until.js';
+export { hasQuirk } from '../topology/has-quirk.js';
 export {
   identityOf,
   type LabSpec,
@@ -64,7 +66,7 @@ export {
   setProviderBehaviour,
 } from './helpers/lab-access.js';
 export { assertDirectLink, inspectNodeContainer, labContainers, nodeContainerControls } from './helpers/lab-containers.js';
-export { hasQuirk, hostOfProvider, rankedProviders } from './helpers/lab-providers.js';
+export { hostOfProvider, rankedProviders } from './helpers/lab-providers.js';
 export { rankedRotations, rotationIdOf, rotationWorks, sparesFor } from './helpers/lab-rotations.js';
 export { createHeldSessions, type HeldSessions, tryNodeLogin } from './helpers/mysql-sessions.js';
 export { parseRoute } from './helpers/parse-route.js';

@@ -43,6 +43,10 @@ export interface ProviderJson {
   readonly api_key?: string;
   readonly rate_limit?: number;
   readonly default_max_tokens?: number;
+  /** The most direct calls that each node admits in a second, a minute and an hour. Releases before 0.100.0 ignore them. */
+  readonly client_rate_limit_rps?: number;
+  readonly client_rate_limit_rpm?: number;
+  readonly client_rate_limit_rph?: number;
   /** The provider's cooldown after 3 failures, in seconds. AISBF's default is 300. */
   readonly default_error_cooldown: number;
   readonly models: readonly { readonly name: string }[];
@@ -57,6 +61,9 @@ export interface RotationJson {
     readonly provider_id: string;
     /** The weight of the provider's models, if `models` is empty. */
     readonly weight?: number;
+    /** Releases before 0.100.0 ignore these two keys. A team's file may give them any value. */
+    readonly enabled?: unknown;
+    readonly last_resort?: unknown;
     readonly models: readonly { readonly name: string; readonly weight: number }[];
   }[];
 }

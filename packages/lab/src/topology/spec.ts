@@ -65,6 +65,8 @@ export interface SpecMember {
   readonly model: string;
   /** AISBF treats the weight as a priority. It calls the member with the highest weight, and the next member only after a failure. */
   readonly weight: number;
+  /** Whether the nodes try it only after all other members. Its weight here is then lower than theirs, whatever the file says. */
+  readonly isLastResort?: true;
   /** The token limit that the rotation adds to a chat without one. */
   readonly maxTokens?: number;
 }

@@ -5,8 +5,10 @@ import {
   deleteRedisKeys,
   differsFromSomeNode,
   expectedFinding,
+  hasQuirk,
   type Lab,
   type LabNode,
+  need,
   needs,
   providerOf,
   redisPrefixes,
@@ -18,6 +20,11 @@ import {
 } from '../toolkit.js';
 
 const ID = 'node-ignores-disabled-provider';
+
+const manualDisableWorks = need((labSpec) => !hasQuirk(labSpec, 'switches-per-rotation'), {
+  why: 'this release disables a provider only in a rotation',
+  advice: 'use an older release',
+});
 
 const tableOf = (lab: Lab): string => `${lab.spec.environments.production.schema}.provider_manual_disabled`;
 
@@ -47,7 +54,7 @@ export const nodeIgnoresDisabledProvider = defineFault({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'node/provider',
-  requires: [needs.workingTargetProvider, needs.mysql],
+  requires: [needs.workingTargetProvider, needs.mysql, manualDisableWorks],
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     await Promise.all(lab.nodes.map(deleteCacheFile));

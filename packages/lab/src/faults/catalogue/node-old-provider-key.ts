@@ -1,6 +1,7 @@
 import {
   clearProviderCooldown,
   defineFault,
+  deleteProviderLocks,
   expectedFinding,
   needs,
   providerOf,
@@ -27,12 +28,18 @@ export const nodeOldProviderKey = defineFault({
     if (configured === undefined) return config;
     return { ...config, providers: { ...config.providers, [provider]: { ...configured, api_key: REVOKED_API_KEY } } };
   },
-  revert: ({ lab, target }) => clearProviderCooldown(lab, splitNodeProviderTarget(target).provider),
+  async revert({ lab, target }) {
+    const { node, provider } = splitNodeProviderTarget(target);
+    await clearProviderCooldown(lab, provider);
+    await deleteProviderLocks(lab.node(node));
+  },
   async proveActive({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
     const response = await sendUniqueChat(lab, lab.node(node), { model: `${provider}/${providerOf(lab.spec, provider).model}` });
-    const isActive = response.status !== 200 && response.text.includes('401');
-    // A restart clears the failure that the node has just counted against the provider.
+    const isLocked = response.status === 424;
+    const isActive = isLocked || (response.status !== 200 && response.text.includes('401'));
+    // This clears the failure that the node has just counted against the provider, or its lock.
+    if (isLocked) await deleteProviderLocks(lab.node(node));
     if (isActive) await lab.node(node).restart();
     return { isActive, observed: `a chat over ${provider} gets ${summarizeReply(response)} from ${node}` };
   },

@@ -30,7 +30,8 @@ interface Promotion {
 }
 
 function promotionIn(labSpec: LabSpec, rotation: SpecRotation): Promotion | undefined {
-  const byWeight = rotation.members.toSorted((a, b) => b.weight - a.weight);
+  // No weight promotes a last resort.
+  const byWeight = rotation.members.filter(({ isLastResort }) => !isLastResort).toSorted((a, b) => b.weight - a.weight);
   const preferred = byWeight.find(({ provider }) => hostOfProvider(labSpec, provider) !== undefined);
   if (preferred === undefined || preferred !== byWeight[0] || !rotationWorks(labSpec, rotation)) return undefined;
   // A provider with several models appears first with its highest weight.

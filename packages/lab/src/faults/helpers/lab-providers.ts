@@ -1,22 +1,12 @@
 /** Chooses the providers that faults break, and that their proofs call. */
 import { maxBy, sortBy } from 'es-toolkit';
-import {
-  fallsBackToLogin,
-  hasRejectedKey,
-  KILO_TYPES,
-  PROVIDER_TYPES,
-  RELEASES,
-  releaseLike,
-  TYPES_WITH_NAME_ERROR,
-} from 'fake-aisbf/releases';
+import { fallsBackToLogin, hasRejectedKey, KILO_TYPES, PROVIDER_TYPES, TYPES_WITH_NAME_ERROR } from 'fake-aisbf/releases';
 import { hasDoubledPath } from '../../team-files/aisbf-config/endpoint-paths.js';
 import { addressesIn, isUsableAddress } from '../../team-files/aisbf-config/lab-copy.js';
+import { hasQuirk } from '../../topology/has-quirk.js';
 import type { LabSpec, SpecProvider } from '../../topology/spec.js';
 import { parseRoute } from './parse-route.js';
 import { plannedSetup } from './planned-setup.js';
-
-export const hasQuirk = ({ contract, release }: LabSpec, quirk: string): boolean =>
-  contract !== 'playbook' && releaseLike(release, RELEASES)?.quirks.includes(quirk) === true;
 
 export const hostOfProvider = ({ providers }: LabSpec, id: string): string | undefined => providers.find((one) => one.id === id)?.host;
 

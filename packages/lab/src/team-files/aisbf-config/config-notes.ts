@@ -7,7 +7,8 @@ import type { FieldPath } from './pydantic.js';
 import { delegationKind } from './route-members.js';
 import { storesIn } from './team-settings.js';
 
-const noteOn = (text: string, items: readonly string[]): readonly string[] => (items.length === 0 ? [] : [`${text}: ${items.join(', ')}.`]);
+export const noteOn = (text: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : [`${text}: ${items.join(', ')}.`];
 
 function replacedStores(files: WrittenFiles, { settings }: TeamFiles): readonly string[] {
   if (files['aisbf.json'] === undefined) return [];

@@ -1,5 +1,5 @@
 import { uniq } from 'es-toolkit';
-import { installed } from '../../components/nodes/released/places.js';
+import { installed, whyNotInstallable } from '../../components/nodes/released/places.js';
 import type { NodeKindName } from '../../model/lab-options.js';
 import type { LabSpec } from '../../topology/spec.js';
 
@@ -29,5 +29,6 @@ export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName, actio
       : [`the lab has no local model for ${classifiers.join(', ')}, so your nodes may route this chat differently. Please read their log`];
   if (nodeKind === 'real' || settings.length === 0) return ofClassifiers;
   const install = installed(spec.release) === true ? '' : 'run `aisbf-check lab --install`, and then ';
-  return [`fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}${action}`, ...ofClassifiers];
+  const advice = whyNotInstallable(spec.release) ?? `Please ${install}${action}`;
+  return [`fake nodes do not apply ${settings.join(', ')} as AISBF does. ${advice}`, ...ofClassifiers];
 }

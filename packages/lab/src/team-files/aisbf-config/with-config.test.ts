@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { upstreamNameOf } from '../../components/providers/upstream-hosts.js';
 import { buildSetup } from '../../generated-files/build-setup.js';
 import type { NodeSetup } from '../../generated-files/node-files.js';
@@ -218,4 +218,50 @@ test.each([
   const { config } = load(folderWith({ providers: { providers: { a: provider(`https://h.invalid${path}`, { type }) } } }));
   const notes = config?.notes.filter((sentence) => sentence.includes('provider a at'));
   expect(notes).toEqual(note === undefined ? [] : [expect.stringContaining(`at ${note}`)]);
+});
+
+describe('the switches and limits of 0.100.0', () => {
+  const entry = (provider_id: string, weight: number, fields: object = {}) => ({
+    provider_id,
+    models: [{ name: 'fast', weight }],
+    ...fields,
+  });
+  const LIMITS = { client_rate_limit_rps: 1, client_rate_limit_rpm: 10, client_rate_limit_rph: '100' };
+  const ENTRIES = [entry('b', 9, { enabled: false }), entry('c', 5, { last_resort: true }), entry('a', 1, { enabled: true })];
+
+  function loadAs(release: string, entries: readonly object[] = ENTRIES, limits: object = LIMITS): LabSpec {
+    const providers = { a: provider('https://a.invalid', limits), b: provider('https://b.invalid'), c: provider('https://c.invalid') };
+    const rotations = { main: { model_name: 'main', providers: entries } };
+    return withConfig(labSpec({ nodes: 1, release }), folderWith({ providers: { providers }, rotations: { rotations } }));
+  }
+  const ignored = ({ config }: LabSpec) => config?.notes.filter((note) => note.includes(' ignores '));
+  const order = ({ rotations }: LabSpec) => rotations[0]?.members.toSorted((a, b) => b.weight - a.weight).map((member) => member.provider);
+
+  test('reach the nodes of that release, whose rotation calls a last resort last and a disabled member never', async () => {
+    const spec = loadAs('0.100.0');
+    const { providers, rotations } = await filesOfNode(spec);
+    expect(rotations.rotations.main.providers).toEqual(ENTRIES);
+    expect(providers.providers.a).toMatchObject(LIMITS);
+    expect([order(spec), ignored(spec)]).toEqual([['a', 'c'], []]);
+  });
+
+  test('are named in a note if the release ignores them, and the members then stay', () => {
+    const spec = loadAs('0.99.87');
+    expect(order(spec)).toEqual(['b', 'c', 'a']);
+    expect(ignored(spec)).toEqual([
+      'AISBF 0.99.87 ignores "enabled": false, which needs release 0.100.0: b in main.',
+      'AISBF 0.99.87 ignores last_resort, which needs release 0.100.0: c in main.',
+      "AISBF 0.99.87 ignores a provider's client_rate_limit_rps, _rpm and _rph, which needs release 0.100.0: a.",
+    ]);
+  });
+
+  test('get no note while they have their default values', () => {
+    expect(ignored(loadAs('0.99.87', [entry('a', 1, { enabled: true, last_resort: false })], { client_rate_limit_rpm: 0 }))).toEqual([]);
+  });
+
+  test('get a note where even that release leaves a member enabled', () => {
+    const spec = loadAs('0.100.0', [entry('a', 2, { enabled: 'false' }), entry('rotation', 1, { enabled: false })]);
+    expect(order(spec)).toEqual(['a', 'rotation']);
+    expect(ignored(spec)).toEqual([expect.stringMatching(/ignores "enabled" on an inner route.*: a in main, rotation in main\.$/)]);
+  });
 });

@@ -9,11 +9,12 @@ import { LabUsageError } from '../../support/errors.js';
 import type { LabSpec, SpecProvider, SpecRoute } from '../../topology/spec.js';
 import { configNotes } from './config-notes.js';
 import { hasDoubledPath } from './endpoint-paths.js';
+import { ignoredKeyNotes } from './ignored-keys.js';
 import { labCopy, type ProviderAddress } from './lab-copy.js';
 import type { WrittenFiles } from './loader-rules.js';
 import { readFolder } from './read-folder.js';
 import { modelsOf } from './release-models.js';
-import { rotationMembers } from './route-members.js';
+import { calledMembers } from './route-members.js';
 import { type Store, storesAsWritten, teamSettings } from './team-settings.js';
 
 export function parseEntry(entry: string, base = '.'): { readonly node: string | undefined; readonly folder: string } {
@@ -87,8 +88,8 @@ function specProviders(shared: TeamFiles, byNode: Readonly<Record<string, TeamFi
   return providers;
 }
 
-const specRoutes = (files: TeamFiles): Pick<LabSpec, 'rotations' | 'autoselects'> => ({
-  rotations: Object.keys(files.rotations).map((id) => ({ id, members: rotationMembers(files, id) })),
+const specRoutes = (spec: LabSpec, files: TeamFiles): Pick<LabSpec, 'rotations' | 'autoselects'> => ({
+  rotations: Object.keys(files.rotations).map((id) => ({ id, members: calledMembers(spec, files, id) })),
   autoselects: Object.entries(files.autoselects).map(([id, autoselect]) => ({
     id,
     selectionModel: autoselect.selection_model,
@@ -124,12 +125,12 @@ export function withConfig(spec: LabSpec, config: LabConfig, { nodeKind = 'fake'
   });
   const shared = copyOf(written.shared);
   const byNode = mapValues(written.byNode, (files) => copyOf(files));
-  const notes = uniq(folders.flatMap((files) => configNotes(files, copyOf(files))));
+  const notes = uniq(folders.flatMap((files) => [...configNotes(files, copyOf(files)), ...ignoredKeyNotes(spec, files, copyOf(files))]));
   return {
     ...spec,
     providers: specProviders(shared, byNode),
-    ...specRoutes(shared),
-    nodeRoutes: Object.entries(byNode).map(([node, files]) => ({ node, providers: specProviders(files, {}), ...specRoutes(files) })),
+    ...specRoutes(spec, shared),
+    nodeRoutes: Object.entries(byNode).map(([node, files]) => ({ node, providers: specProviders(files, {}), ...specRoutes(spec, files) })),
     responseTtl: shared.settings?.responseCache.ttl ?? spec.responseTtl,
     config: { shared, byNode, notes },
   };

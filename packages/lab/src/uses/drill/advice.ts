@@ -3,6 +3,8 @@ import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import { didYouMean } from '../../support/choose-by-id.js';
 import { hasDoubledPath } from '../../team-files/aisbf-config/endpoint-paths.js';
+import { isDisabled } from '../../team-files/aisbf-config/route-members.js';
+import { hasQuirk } from '../../topology/has-quirk.js';
 import { type LabSpec, routesOfNode } from '../../topology/spec.js';
 import { hasChat, modelsOf, type Spec } from './drill-specs.js';
 import { memberName, membersBehind, reachOf, type UnknownName } from './reach.js';
@@ -45,6 +47,13 @@ function autoselectAdvice(lab: LabSpec, node: string, id: string, lost: string):
   return `${fallback} is only named as "fallback", which AISBF never calls. ${isRotation(fallback) ? 'Add it to "available_models".' : wrap}`;
 }
 
+/** Lists the providers that a rotation would have as spares if their entries were enabled. */
+function disabledSpares(lab: LabSpec, node: string, id: string, lost: string): readonly string[] {
+  const entries = (lab.config?.byNode[node] ?? lab.config?.shared)?.rotations[id]?.providers ?? [];
+  const disabled = hasQuirk(lab, 'switches-per-rotation') ? entries.filter(isDisabled).map(({ provider_id }) => provider_id) : [];
+  return uniq(disabled).filter((provider) => membersBehind(lab, node, `${provider}/`).some(({ upstream }) => upstream !== lost));
+}
+
 /** Explains why a route has no spare that a node would call. */
 function missingSpareAdvice(lab: LabSpec, node: string, spec: Spec, lost: string, { chat }: Outcome): string | undefined {
   const route = parseModel(chat?.model ?? modelsOf(spec)[0] ?? '');
@@ -57,6 +66,9 @@ function missingSpareAdvice(lab: LabSpec, node: string, spec: Spec, lost: string
   if (!hasSpare && misspelt.length > 0) return uniq(misspelt.map(unknownNameSentence)).join(' ');
   if (route?.kind === 'autoselect') return autoselectAdvice(lab, node, route.id, lost);
   if (route?.kind !== 'rotation' || hasSpare) return undefined;
+  const [disabled] = disabledSpares(lab, node, route.id, lost);
+  if (disabled !== undefined)
+    return `The spare ${disabled} has "enabled": false in the rotation. Enable it, or add a member on another endpoint.`;
   const ids = uniq(serving.map(({ provider }) => provider));
   return `${ids.length === 1 ? 'The rotation has no other provider' : `${ids.join(' and ')} share one endpoint`}. Add a member on another endpoint.`;
 }

@@ -11,6 +11,7 @@ import { chooseById } from '../../support/choose-by-id.js';
 import { LabUsageError } from '../../support/errors.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { refuseWindows } from '../../support/refuse-windows.js';
+import { PROVIDER_LIMITS } from '../../team-files/aisbf-config/ignored-keys.js';
 import type { UserClusterFile } from '../../team-files/cluster-file/lab-cluster-file.js';
 import { planLabFor } from '../../team-files/cluster-file/user-lab.js';
 import type { LabSpec } from '../../topology/spec.js';
@@ -128,15 +129,16 @@ function defaultClusterPath(): string | undefined {
   return existsSync(DEFAULT_CLUSTER_FILE) ? DEFAULT_CLUSTER_FILE : undefined;
 }
 
-/** A drill sends hundreds of chats with one token, which AISBF's rate limit on clients would reject. */
+/** A drill sends hundreds of chats with one token, which AISBF's limits on clients and on direct calls would reject. */
 function withoutClientRateLimit({ config, ...lab }: LabSpec): LabSpec {
   if (config === undefined) return lab;
-  const shared = withoutRateLimitSection(config.shared);
-  const byNode = mapValues(config.byNode, withoutRateLimitSection);
+  const shared = withoutLimits(config.shared);
+  const byNode = mapValues(config.byNode, withoutLimits);
   return { ...lab, config: { ...config, shared, byNode } };
 }
 
-function withoutRateLimitSection({ settings, ...otherFiles }: TeamFiles): TeamFiles {
+function withoutLimits({ settings, ...files }: TeamFiles): TeamFiles {
+  const otherFiles = { ...files, providers: mapValues(files.providers, (provider) => omit(provider, PROVIDER_LIMITS)) };
   if (settings === undefined) return otherFiles;
   const sections = omit(settings.sections, ['client_rate_limiting']);
   return { ...otherFiles, settings: { ...settings, sections } };

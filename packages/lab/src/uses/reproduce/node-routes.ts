@@ -77,7 +77,10 @@ export function describeNodeRoutes(spec: LabSpec): readonly string[] {
       ...providers.map(({ id }) => [`provider ${id}`, ''] as const),
       ...rotations.map(
         ({ id, members }) =>
-          [`rotation ${id}`, members.map((one) => `${one.provider}/${one.model} (weight ${one.weight})`).join(', ')] as const,
+          [
+            `rotation ${id}`,
+            members.map((one) => `${one.provider}/${one.model} (${one.isLastResort ? 'last resort' : `weight ${one.weight}`})`).join(', '),
+          ] as const,
       ),
       ...autoselects.map(
         ({ id, choices, fallback = choices[0] }) =>

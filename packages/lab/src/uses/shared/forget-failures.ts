@@ -1,6 +1,7 @@
 /** A node counts a provider's failures in memory. Its dashboard clears them in a fraction of the time of a restart. */
 
 import { logInWith } from '../../components/nodes/dashboard.js';
+import { deleteProviderLocks, hasProviderLock } from '../../components/nodes/provider-locks.js';
 import { nodeUrls } from '../../faults/helpers/lab-access.js';
 import { DASHBOARD_ACCOUNT } from '../../generated-files/build-setup.js';
 import type { Lab } from '../../model/lab.js';
@@ -35,6 +36,10 @@ async function forgetInDashboard(lab: Lab, node: LabNode, providers: readonly st
 }
 
 export async function forgetFailures(lab: Lab, node: LabNode, providers: readonly string[]): Promise<void> {
-  if (providers.length === 0 || !node.running() || (await forgetInDashboard(lab, node, providers))) return;
+  if (providers.length === 0 || !node.running()) return;
+  // The dashboard cannot end a lock.
+  if (!(await hasProviderLock(node)) && (await forgetInDashboard(lab, node, providers))) return;
+  await node.stop();
+  await deleteProviderLocks(node);
   await node.restart();
 }

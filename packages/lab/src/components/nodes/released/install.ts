@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { buildAtomically } from '../../../processes/build-atomically.js';
+import { LabUsageError } from '../../../support/errors.js';
 import { findPython } from './find-python.js';
-import { type InstallPaths, places, requirementsFile, TOKENIZER_FILE } from './places.js';
+import { type InstallPaths, places, requirementsFile, TOKENIZER_FILE, whyNotInstallable } from './places.js';
 
 export interface InstallOptions {
   /** The versions to install. The default is the lab's default release. */
@@ -77,6 +78,8 @@ async function installRelease(paths: InstallPaths, version: string, log: (line: 
  * @throws if Python is missing or a step fails. The message says what to install, or quotes the step's last output.
  */
 export async function installReal({ releases = [DEFAULT_RELEASE], log }: InstallOptions): Promise<void> {
+  const [refusal] = releases.flatMap((version) => whyNotInstallable(version) ?? []);
+  if (refusal !== undefined) throw new LabUsageError(`Failed to install the release: ${refusal}.`);
   const paths: InstallPaths = places();
   if (!existsSync(paths.python)) {
     // The environment may exist although the Python that it links to has been removed.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
+import { DEFAULT_RELEASE, RELEASES } from 'fake-aisbf/releases';
 import { adviceForRepositoryOrPackage, pathInDockerFolder } from '../../../processes/package-files.js';
 import { safeName } from '../../../support/safe-name.js';
 import { cacheFolder } from './cache-folder.js';
@@ -54,11 +54,17 @@ export function places(): InstallPaths {
   };
 }
 
+/** Returns why the lab cannot install a known release, and what to do instead. */
+export const whyNotInstallable = (version: string): string | undefined =>
+  RELEASES.some(({ release, supported }) => release === version && !supported)
+    ? `AISBF ${version} is not on PyPI. Please install it into a Python environment, and name that with --python`
+    : undefined;
+
 /** Returns true if the release is installed, or otherwise a message that says how to install it. */
 export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
   const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
   const command = adviceForRepositoryOrPackage('npm run setup -- --real', 'aisbf-check lab --install');
-  return `released AISBF ${version} is not installed. Please run ${command}${releaseOption}`;
+  return whyNotInstallable(version) ?? `released AISBF ${version} is not installed. Please run ${command}${releaseOption}`;
 }

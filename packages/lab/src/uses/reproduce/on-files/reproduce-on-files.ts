@@ -4,10 +4,11 @@ import { difference, intersection, isEqual, omit, pick } from 'es-toolkit';
 import { startLab } from '../../../api/start-lab.js';
 import type { NodeKindName } from '../../../model/lab-options.js';
 import { settingsThatFakesIgnore } from '../../../team-files/aisbf-config/ignored-settings.js';
+import { rotationMembers } from '../../../team-files/aisbf-config/route-members.js';
 import { expectedResponses } from '../../../team-files/cluster-file/expected-responses.js';
 import { unscriptedExpectations } from '../../../team-files/cluster-file/unscripted.js';
 import { listingsOfNode } from '../../../team-files/run-record/recorded-listings.js';
-import { type LabSpec, routesOfNode } from '../../../topology/spec.js';
+import type { LabSpec } from '../../../topology/spec.js';
 import { specsForChecks } from '../control-specs.js';
 import { type ReproductionPlan, shapeWithoutFiles } from '../plan-reproduction.js';
 import type { RecordedFinding } from '../recorded-findings.js';
@@ -71,7 +72,8 @@ function nodesWithOtherRotations(view: RunView, files: LabSpec): readonly string
     members.map(({ provider, model, weight = 1 }) => `${provider} ${model} ${weight}`).toSorted();
   function differs(node: string): boolean {
     const { rotations, ids } = listingsOfNode(view, node);
-    const written = new Map(routesOfNode(files, node).rotations.map(({ id, members }) => [id, members]));
+    const own = files.config?.byNode[node] ?? files.config?.shared;
+    const written = new Map(own && Object.keys(own.rotations).map((id) => [id, rotationMembers(own, id)] as const));
     const lacksOne = [...written.keys()].some((id) => ids.rotations?.includes(id) === false);
     return lacksOne || [...rotations].some(([id, members]) => members.length > 0 && !isEqual(textsOf(members), textsOf(written.get(id))));
   }
