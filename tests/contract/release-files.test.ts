@@ -13,6 +13,8 @@ import {
   releaseBefore,
   releaseLike,
 } from '../../packages/fake-aisbf/src/releases.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { installReal } from '../../packages/lab/src/components/nodes/released/install.js';
 import { stringLiterals } from '../docs/support/string-literals.js';
 import { kindName, kindsOf } from './support/kinds.js';
 
@@ -27,6 +29,15 @@ describe('the files of releases/', () => {
   it('are named after their release, and one that the lab can start is the default', () => {
     expect(readdirSync(releasesFolder()).sort()).toEqual([...RELEASES.map(({ release }) => `${release}.json`), 'config-schemas'].sort());
     expect(RELEASES.filter(({ supported }) => supported).map(({ release }) => release)).toContain(DEFAULT_RELEASE);
+  });
+
+  it('mark 0.100.0, which is not on PyPI, so that nothing tries to install it', async () => {
+    const { usual, others } = kindsOf(RELEASES);
+    expect(RELEASES.filter(({ supported }) => !supported).map(({ release }) => release)).toEqual(['0.100.0']);
+    expect([...usual, ...others].filter(({ release }) => release === '0.100.0').map(kindName)).toEqual(['fake-0.100.0']);
+    const advice = /0\.100\.0 is not on PyPI\. Please .* --python/;
+    await expect(installReal({ releases: ['0.100.0'], log: expect.unreachable })).rejects.toThrow(advice);
+    await expect(startLab({ nodeKind: 'real', release: '0.100.0' })).rejects.toThrow(advice);
   });
 
   it('have quirks that the contract and the fake node both know, by the same ids', () => {
@@ -58,39 +69,39 @@ describe('the files of releases/', () => {
 });
 
 describe('a new release is one file', () => {
-  const added: AisbfRelease = { release: '0.99.200', supported: true, default: false, quirks: ['tier-fails', 'mysql-unusable'] };
+  const added: AisbfRelease = { release: '0.999.1', supported: true, default: false, quirks: ['tier-fails', 'mysql-unusable'] };
   const releases = [...RELEASES, added];
 
   it('the contract and the fake node read its quirks from that file', () => {
-    expect([...quirksOf('0.99.200', releases)]).toEqual(added.quirks);
-    expect(shippedQuirks('0.99.200', releases)).toEqual(added.quirks);
-    expect(releaseLike('0.99.199', releases)).toEqual(RELEASES.at(-1));
+    expect([...quirksOf('0.999.1', releases)]).toEqual(added.quirks);
+    expect(shippedQuirks('0.999.1', releases)).toEqual(added.quirks);
+    expect(releaseLike('0.999.0', releases)).toEqual(RELEASES.at(-1));
   });
 
   it('the contract suite runs on its nodes, fake and released', () => {
     const { usual, others, broken } = kindsOf(releases);
     expect(usual.map(kindName)).toEqual(
-      expect.arrayContaining([`real-${DEFAULT_RELEASE}`, 'fake-0.99.200-repaired', 'real-0.99.200-repaired']),
+      expect.arrayContaining([`real-${DEFAULT_RELEASE}`, 'fake-0.999.1-repaired', 'real-0.999.1-repaired']),
     );
-    expect(broken.map(kindName)).toEqual(expect.arrayContaining(['fake-0.99.200', 'real-0.99.200']));
+    expect(broken.map(kindName)).toEqual(expect.arrayContaining(['fake-0.999.1', 'real-0.999.1']));
     expect(new Set([...usual, ...others].map(({ release }) => release)).size).toBe(releases.length);
   });
 
   it('an unknown quirk is an error on both sides', () => {
     const typo = [...RELEASES, { ...added, quirks: ['tier-fail'] }];
-    expect(() => quirksOf('0.99.200', typo)).toThrow(/does not know the quirk tier-fail of releases\/0\.99\.200\.json/);
-    expect(() => shippedQuirks('0.99.200', typo)).toThrow(/does not know the quirk tier-fail of releases\/0\.99\.200\.json/);
+    expect(() => quirksOf('0.999.1', typo)).toThrow(/does not know the quirk tier-fail of releases\/0\.999\.1\.json/);
+    expect(() => shippedQuirks('0.999.1', typo)).toThrow(/does not know the quirk tier-fail of releases\/0\.999\.1\.json/);
   });
 
   it('it can become the default only if no other release is marked as the default', () => {
     const marked = { ...added, default: true };
     expect(() => defaultOf([...RELEASES, marked])).toThrow(/more than one/);
-    expect(defaultOf([...RELEASES.map((one) => ({ ...one, default: false })), marked])).toBe('0.99.200');
-    expect(releaseBefore('0.99.200', releases)).toBe(RELEASES.at(-1)?.release);
+    expect(defaultOf([...RELEASES.map((one) => ({ ...one, default: false })), marked])).toBe('0.999.1');
+    expect(releaseBefore('0.999.1', releases)).toBe(RELEASES.findLast(({ supported }) => supported)?.release);
   });
 
   /** Matches a version, except one that a message gives as an example. */
-  const VERSION = /(?<!such as '|e\.g\. |for example )\b0\.99\.\d+\b/;
+  const VERSION = /(?<!such as '|e\.g\. |for example )\b0\.(?:99|100)\.\d+\b/;
 
   test('no other file of the program, its scripts or its workflows names a release', () => {
     const sources = filesIn('packages').filter((file) => /^packages\/[^/]+\/src\/.*(?<!\.test)\.ts$/.test(file));

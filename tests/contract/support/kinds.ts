@@ -1,5 +1,6 @@
 import { type AisbfRelease, DEFAULT_RELEASE, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
 import type { LabOptions, NodeKindName } from '../../../packages/lab/src/model/lab-options.js';
+import { hasQuirk } from '../../../packages/lab/src/topology/has-quirk.js';
 import { usesReleasedNodes } from '../../lab/released/released.js';
 
 /** A fake or released node of one release. */
@@ -11,8 +12,15 @@ export interface Kind {
   readonly options: LabOptions;
 }
 
+/** Real nodes of a release that the lab cannot install run from this Python environment. */
+const python = process.env['AISBF_CHECK_PYTHON'];
+
+export const releaseHas = ({ release }: Pick<Kind, 'release'>, quirk: string): boolean =>
+  hasQuirk({ contract: 'aisbf-0.99', release }, quirk);
+
 function kind(nodeKind: NodeKindName, release: string, repaired = false): Kind {
-  return { kind: nodeKind, release, repaired, options: { nodes: 2, engine: 'native', nodeKind, release, repair: repaired } };
+  const own = nodeKind === 'real' && python !== undefined && { python };
+  return { kind: nodeKind, release, repaired, options: { nodes: 2, engine: 'native', nodeKind, release, repair: repaired, ...own } };
 }
 
 const cannotOpenMysql = ({ quirks }: AisbfRelease): boolean => quirks.includes('mysql-unusable');
@@ -30,7 +38,10 @@ export interface Kinds {
   readonly broken: readonly Kind[];
 }
 
-/** Returns the kinds of every supported release. A release that cannot open MySQL is included both as shipped and repaired. */
+/**
+ * Returns the kinds of every release. A release that cannot open MySQL is included both as shipped and repaired, and one that the lab
+ * cannot install only with fake nodes.
+ */
 export function kindsOf(releases: readonly AisbfRelease[]): Kinds {
   const supported = releases.filter((one) => one.supported);
   const isUsual = (one: AisbfRelease): boolean => one.default || one === supported.at(-1);
@@ -38,7 +49,10 @@ export function kindsOf(releases: readonly AisbfRelease[]): Kinds {
     selected.flatMap((one) => fakeAndReal(one.release, cannotOpenMysql(one)));
   return {
     usual: withWorkingMysql(supported.filter(isUsual)),
-    others: withWorkingMysql(supported.filter((one) => !isUsual(one))),
+    others: [
+      ...withWorkingMysql(supported.filter((one) => !isUsual(one))),
+      ...releases.filter((one) => !one.supported).map(({ release }) => kind('fake', release)),
+    ],
     broken: supported.filter(cannotOpenMysql).flatMap(({ release }) => fakeAndReal(release)),
   };
 }

@@ -6,7 +6,7 @@ import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import type { LabNode } from '../../../packages/lab/src/model/lab-parts.js';
 import { type Reply, send } from '../../../packages/lab/src/support/send.js';
 import { identityOf, providerOf } from '../../../packages/lab/src/topology/spec.js';
-import type { Kind } from './kinds.js';
+import { type Kind, releaseHas } from './kinds.js';
 
 export interface Chat {
   readonly model: string;
@@ -53,6 +53,16 @@ export class Subject {
 
   get second(): LabNode {
     return this.#node(1);
+  }
+
+  has(quirk: string): boolean {
+    return releaseHas(this, quirk);
+  }
+
+  /** Returns the status of a direct chat whose provider returns this one. */
+  statusAfter(providerStatus: number): number {
+    if (!this.has('provider-status-forwarded')) return 500;
+    return providerStatus < 500 ? providerStatus : 502;
   }
 
   token(identity: string): string {

@@ -49,7 +49,8 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       expect(text(await subject().chat({ model, prompt: `${prompt}?`, on: second }))).not.toBe(text(first));
     });
 
-    it('chats that differ only in an image share a response, even between callers', async () => {
+    it('chats that differ only in an image share a response, even between callers', async ({ skip }) => {
+      skip(subject().has('media-in-cache-key'), 'the key of this release holds the image');
       const question = { type: 'text', text: randomUUID() };
       const replyTo = async (image: string, as: string) => {
         const content = [question, { type: 'image_url', image_url: { url: `data:image/png;base64,${image}` } }];

@@ -19,7 +19,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       const model = `${provider}/chat-model`;
       for (let turn = 0; turn < 2; turn += 1) {
         await lab.upstreams.behave(provider, { kind: 'status', status: 400 });
-        expect((await subject().chat({ model })).status).toBe(500);
+        expect((await subject().chat({ model })).status).toBe(subject().statusAfter(400));
         await lab.upstreams.revert();
         expect(await isInCooldown(provider)).toBe(false);
         expect((await subject().chat({ model })).status).toBe(200);
@@ -29,7 +29,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
     it('each node counts failures separately', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('gamma', { kind: 'status', status: 400 });
-      for (const on of lab.nodes) expect((await subject().chat({ model: 'gamma/chat-model', on })).status).toBe(500);
+      for (const on of lab.nodes) expect((await subject().chat({ model: 'gamma/chat-model', on })).status).toBe(subject().statusAfter(400));
       await lab.upstreams.revert();
       expect(await isInCooldown('gamma')).toBe(false);
       for (const on of lab.nodes) expect((await subject().chat({ model: 'gamma/chat-model', on })).status).toBe(200);
@@ -42,7 +42,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       const statuses: number[] = [];
       for (let turn = 0; turn < 3; turn += 1) statuses.push((await subject().chat(chat)).status);
       await lab.upstreams.revert();
-      expect(statuses).toEqual([500, 500, 500]);
+      expect(statuses).toEqual(Array(3).fill(subject().statusAfter(500)));
       expect((await subject().chat(chat)).status).toBe(200);
     });
 
@@ -72,7 +72,8 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       expect(response.json).not.toHaveProperty('aisbf_failover');
     });
 
-    it('a manual disable in Redis takes effect on every node at once, and so does its removal', async () => {
+    it('a manual disable in Redis takes effect on every node at once, and so does its removal', async ({ skip }) => {
+      skip(subject().has('switches-per-rotation'), 'this release ignores it');
       const { lab } = subject();
       const key = `${lab.spec.environments.production.cachePrefix}aisbf:provider_manual_disabled:global:gamma`;
       await lab.redis.command('SET', key, '\0true');
@@ -89,8 +90,8 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       const { status, json } = await subject().chat({ model: `${provider}/chat-model` });
       await lab.upstreams.revert();
       const { detail } = DETAIL.parse(json);
-      expect(status).toBe(500);
-      expect(detail).toContain('404');
+      expect(status).toBe(subject().statusAfter(404));
+      expect(detail).toContain(status === 404 ? 'Not found' : '404');
       await subject().waitForRecovery(provider);
       noteAndCompare(subject(), `${status} ${detail.split('\n')[0]}`);
     });

@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { RELEASES, releaseLike } from '../../../packages/fake-aisbf/src/releases.js';
 import { SPARES } from '../support/spares.js';
 import type { Subject } from '../support/subject.js';
 
 /** Tests the differences between releases (docs/internals/aisbf 12.A, D4, D5, D8). */
 export function releasesContract(subject: () => Subject): void {
-  const has = (quirk: string): boolean => releaseLike(subject().release, RELEASES)?.quirks.includes(quirk) === true;
+  const has = (quirk: string): boolean => subject().has(quirk);
 
   describe('differences between releases', () => {
     it('from 0.99.92 on, the 503 of a provider in cooldown names the provider and the reason', async () => {

@@ -14,7 +14,7 @@ export function retryAfterContract(subject: () => Subject): void {
 
     it.each(SDK_TYPES)('%s is not called again if it asks for more than 120 s', async (type) => {
       await askForDelay(121, 503);
-      expect(await exchange(subject(), `typed-${type}/m`)).toMatchObject({ status: 500, received: { length: 1 } });
+      expect(await exchange(subject(), `typed-${type}/m`)).toMatchObject({ status: subject().statusAfter(503), received: { length: 1 } });
     });
 
     it('nor is a stream of codex repeated then', async () => {
@@ -65,7 +65,7 @@ export function retryAfterContract(subject: () => Subject): void {
       onTestFinished(() => server.close());
       onTestFinished(() => wire.revert());
       wire.divert({ host: '127.0.0.1', port: server.port }, 1);
-      expect([(await exchange(subject(), 'typed-kilo/m')).status, calls]).toEqual([500, attempts]);
+      expect([(await exchange(subject(), 'typed-kilo/m')).status, calls]).toEqual([subject().statusAfter(503), attempts]);
     });
   });
 }

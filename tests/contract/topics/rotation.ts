@@ -67,7 +67,8 @@ export function rotationContract(subject: () => Subject): void {
       const failed = [await subject().chat({ model }), await subject().chat({ model })];
       const resting = await subject().chat({ model });
       await lab.upstreams.revert();
-      for (const one of failed) expect(one).toMatchObject({ status: 500, json: { detail: expect.stringContaining('500') } });
+      for (const one of failed)
+        expect(one).toMatchObject({ status: subject().statusAfter(500), json: { detail: expect.stringContaining('500') } });
       expect(resting.status).toBe(503);
     });
 

@@ -33,7 +33,8 @@ export function streamsContract(subject: () => Subject): void {
       noteAndCompare(subject(), lines(response).join(' '));
     });
 
-    it('a rejected stream has status 200 and one error line, and starts a cooldown on every node at once', async () => {
+    it('a rejected stream has status 200 and one error line, and starts a cooldown on every node at once', async ({ skip }) => {
+      skip(subject().has('rejections-not-counted'), 'on this release it counts only 2');
       const { lab, second } = subject();
       await lab.upstreams.behave('beta', { kind: 'status', status: 400 });
       const refused = await stream('rests-by-stream');

@@ -4,7 +4,7 @@ import type { Subject } from '../support/subject.js';
 import { ask, scriptedRepliesContract } from './scripted-replies.js';
 
 /** Tests what each type of provider, and a rotation, make of scripted replies. It needs the typed routes. */
-export function typedRepliesContract(subject: () => Subject): void {
+export function typedRepliesContract(subject: () => Subject, statusAfterBreak: number): void {
   const node = () => {
     const { lab, second } = subject();
     return { clientOptions: lab.clientOptions('ops', { on: second.id }), script: lab.upstreams.script };
@@ -17,8 +17,8 @@ export function typedRepliesContract(subject: () => Subject): void {
       await send(subject().second.url);
     });
 
-    scriptedRepliesContract(node, { model: 'typed-kilo/m', statusAfterBreak: 500 });
-    scriptedRepliesContract(node, { model: 'typed-codex/m', statusAfterBreak: 500, blocks: true });
+    scriptedRepliesContract(node, { model: 'typed-kilo/m', statusAfterBreak });
+    scriptedRepliesContract(node, { model: 'typed-codex/m', statusAfterBreak, blocks: true });
     scriptedRepliesContract(node, { model: 'rotation/typed', statusAfterBreak: 429, blocks: true });
 
     it('ollama passes on the usage, but always ends with stop', async () => {

@@ -1,6 +1,7 @@
+import { uniqBy } from 'es-toolkit';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
-import { kindName, kinds } from '../../contract/support/kinds.js';
+import { type Kind, kindName, kinds, releaseHas } from '../../contract/support/kinds.js';
 import { COOLDOWN_SECONDS, FAILING, HEALTHY, withOutageRoutes } from '../../contract/support/outage-routes.js';
 import { Subject, servedBy } from '../../contract/support/subject.js';
 import { oneAtATime } from './machine-lock.js';
@@ -8,8 +9,10 @@ import { oneAtATime } from './machine-lock.js';
 const REFUSE = { kind: 'refuse' } as const;
 const status = (code: number) => ({ kind: 'status', status: code }) as const;
 
-/** The releases share their failover code, so one fake and one released kind are enough. */
-const oneOfEach = kinds.filter((kind) => kinds.find((other) => other.kind === kind.kind) === kind);
+const skipsUnusable = (kind: Kind): boolean => releaseHas(kind, 'unusable-member-skipped');
+
+/** The releases before 0.100.0 share their failover code, so one fake and one released kind of them are enough. */
+const oneOfEach = uniqBy(kinds, (kind) => `${kind.kind} ${skipsUnusable(kind)}`);
 
 describe.each(oneOfEach.map((kind) => [kindName(kind), kind] as const))('an outage on %s', (_name, kind) => {
   if (kind.kind === 'real') oneAtATime();
@@ -41,19 +44,26 @@ describe.each(oneOfEach.map((kind) => [kindName(kind), kind] as const))('an outa
     return { healthMs: performance.now() - startedAt, ...(await chat) };
   }
 
-  it.each([
+  const FAILURES = [
     ['refuses', REFUSE, 0],
     ['e500', status(500), 6],
     ['e429', status(429), 6],
-  ] as const)('the spare serves if the first member fails (%s), and other nodes skip that member', async (id, behaviour, attempts) => {
-    await subject.lab.upstreams.behave(FAILING, behaviour);
-    const [callsBefore, startedAt] = [await calls(FAILING), Date.now()];
-    expect(servedBy(await subject.chat({ model: `rotation/${id}` }))).toBe(HEALTHY);
-    expect(await cooldownEndMs(id)).toBeGreaterThan(startedAt + COOLDOWN_SECONDS * 1000);
-    await subject.lab.upstreams.revert();
-    expect(servedBy(await subject.chat({ model: `rotation/${id}`, on: subject.second }))).toBe(HEALTHY);
-    expect(await calls(FAILING)).toBe(callsBefore + attempts);
-  });
+  ] as const;
+  // From 0.100.0 on, a 429 counts too little to start a cooldown. The topic on a provider's errors tests that.
+  const withCooldown = FAILURES.filter(([id]) => id !== 'e429' || !releaseHas(kind, 'rejections-not-counted'));
+
+  it.each(withCooldown)(
+    'the spare serves if the first member fails (%s), and other nodes skip that member',
+    async (id, behaviour, attempts) => {
+      await subject.lab.upstreams.behave(FAILING, behaviour);
+      const [callsBefore, startedAt] = [await calls(FAILING), Date.now()];
+      expect(servedBy(await subject.chat({ model: `rotation/${id}` }))).toBe(HEALTHY);
+      expect(await cooldownEndMs(id)).toBeGreaterThan(startedAt + COOLDOWN_SECONDS * 1000);
+      await subject.lab.upstreams.revert();
+      expect(servedBy(await subject.chat({ model: `rotation/${id}`, on: subject.second }))).toBe(HEALTHY);
+      expect(await calls(FAILING)).toBe(callsBefore + attempts);
+    },
+  );
 
   it('the spare serves again after the cooldown has ended', async () => {
     await subject.lab.upstreams.behave(FAILING, { ...status(500), retryAfter: 0.01 });
@@ -78,10 +88,11 @@ describe.each(oneOfEach.map((kind) => [kindName(kind), kind] as const))('an outa
   });
 
   it.each([
-    ['stream-refuses', REFUSE, 200, 1],
-    ['stream-429', status(429), 429, 0],
-    ['stream-500', status(500), 429, 0],
-  ] as const)('a stream reaches the spare only if the first member refuses (%s)', async (id, behaviour, expected, spareCalls) => {
+    ['stream-refuses', REFUSE],
+    ['stream-429', status(429)],
+    ['stream-500', status(500)],
+  ] as const)('before 0.100.0, a stream reaches the spare only if the first member refuses (%s)', async (id, behaviour) => {
+    const [expected, spareCalls] = behaviour === REFUSE || skipsUnusable(kind) ? [200, 1] : [429, 0];
     await subject.lab.upstreams.behave(FAILING, behaviour);
     const callsBefore = await calls(HEALTHY);
     expect((await stream(`rotation/${id}`)).status).toBe(expected);

@@ -1,21 +1,25 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { uniqBy } from 'es-toolkit';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { PROVIDER_TYPES } from '../../../packages/fake-aisbf/src/provider-types.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { listenOnLoopback } from '../../../packages/lab/src/components/net/http-server.js';
+import { ownBuild } from '../../../packages/lab/src/components/nodes/released/installation.js';
 import { places } from '../../../packages/lab/src/components/nodes/released/places.js';
 import { providerOf } from '../../../packages/lab/src/topology/spec.js';
-import { kindName, kinds } from '../../contract/support/kinds.js';
+import { type Kind, kindName, kinds, releaseHas } from '../../contract/support/kinds.js';
 import { Subject } from '../../contract/support/subject.js';
 import { BUILDS, CALLS, SERVERS, withTypedProviders } from '../../contract/support/typed-providers.js';
 import { oneAtATime } from './machine-lock.js';
 
 const tools = [{ type: 'function', function: { name: 'get_order', parameters: { type: 'object', properties: {} } } }];
 
-/** Fake nodes treat the types alike in every release, so one fake kind is enough. */
-const tested = kinds.filter((kind) => kind.kind === 'real' || kinds.find((other) => other.kind === 'fake') === kind);
+const skipsUnusable = (kind: Kind): boolean => releaseHas(kind, 'unusable-member-skipped');
+
+/** Fake nodes treat the types alike in every release before 0.100.0, so one fake kind of those is enough. */
+const tested = uniqBy(kinds, (kind) => (kind.kind === 'real' ? kindName(kind) : skipsUnusable(kind)));
 
 describe.each(tested.map((kind) => [kindName(kind), kind] as const))('provider types on %s', (_name, kind) => {
   const isReleased = kind.kind === 'real';
@@ -45,23 +49,27 @@ describe.each(tested.map((kind) => [kindName(kind), kind] as const))('provider t
   const serverOf = (type: string) => (type === 'google' ? 'gemini' : 'first');
   const runsHere = (type: string) => isReleased || type !== 'google';
 
-  it.each(CALLS.filter(({ type }) => runsHere(type)))(
+  // From 0.100.0 on, a member whose cooldown begins during the chat no longer fails its rotation, nor does one that cannot be built.
+  const calls = CALLS.map((call) => (skipsUnusable(kind) ? { ...call, outcome: call.outcome?.replace(/^429/, 'spare') } : call));
+  const builds = BUILDS.map((build) => (skipsUnusable(kind) ? { ...build, status: 200 } : build));
+
+  it.each(calls.filter(({ type }) => runsHere(type)))(
     '$type, $title: $outcome',
     async ({ id, type, behaviour, route, stream, outcome }) => {
       const { upstreams } = subject.lab;
       await upstreams.behave(serverOf(type), behaviour);
       const callsBefore = await upstreams.count(serverOf(type));
       const { status, text } = await subject.chat({ model: route === 'direct' ? `${id}/m` : `rotation/${id}`, more: { stream } });
-      const calls = (await upstreams.count(serverOf(type))) - callsBefore;
+      const callCount = (await upstreams.count(serverOf(type))) - callsBefore;
       const content = [...text.matchAll(/"content": ?"([^"]*)"/g)].map(([, piece]) => piece).join('');
       const served = content.includes('from spare') ? 'spare' : 'served';
       const result = status !== 200 ? status : text.includes('"error"') ? 'error' : content === '' ? 'empty' : served;
-      expect(`${result} after ${calls}`, text).toBe(outcome);
+      expect(`${result} after ${callCount}`, text).toBe(outcome);
     },
   );
 
   // In a lab, a provider that needs a login is a stand-in, so only released nodes show what a missing one does.
-  it.each(BUILDS.filter(({ title }) => isReleased || title !== 'no login'))(
+  it.each(builds.filter(({ title }) => isReleased || title !== 'no login'))(
     '$type with $title as a spare: its rotation returns $status',
     async ({ id, status }) => {
       expect((await subject.chat({ model: `rotation/${id}` })).status).toBe(status);
@@ -89,7 +97,8 @@ describe.each(tested.map((kind) => [kindName(kind), kind] as const))('provider t
     const { upstreams } = subject.lab;
     await upstreams.behave('first', { kind: 'hang' });
     const callsBefore = await upstreams.count('first');
-    expect(await subject.chat({ model: 'impatient/m' })).toMatchObject({ status: 500, json: { detail: 'Request timed out.' } });
+    const [status, prefix] = subject.has('provider-status-forwarded') ? [504, "Upstream provider 'impatient' timed out: "] : [500, ''];
+    expect(await subject.chat({ model: 'impatient/m' })).toMatchObject({ status, json: { detail: `${prefix}Request timed out.` } });
     await expect.poll(() => upstreams.count('first')).toBe(callsBefore + 3);
   });
 
@@ -113,7 +122,9 @@ describe.each(tested.map((kind) => [kindName(kind), kind] as const))('provider t
   });
 
   it.runIf(isReleased)('the release has the types that the lab knows', () => {
-    const source = readFileSync(join(places().release(kind.release), 'aisbf/providers/__init__.py'), 'utf8');
+    const { python } = kind.options;
+    const folder = python === undefined ? places().share(kind.release) : ownBuild(python).folder;
+    const source = readFileSync(join(folder, 'aisbf/providers/__init__.py'), 'utf8');
     const types = [...source.matchAll(/^ {4}'(\w+)': \w+Handler,/gm)].map(([, type]) => type);
     expect(types.toSorted()).toEqual(PROVIDER_TYPES.toSorted());
   });
