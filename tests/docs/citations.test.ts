@@ -33,7 +33,7 @@ test('every citation of the measured notes leads to a section that exists', () =
   expect(citing.length).toBeGreaterThan(30);
   expect(citing.flatMap(({ file, text }) => missing(citedIn(text)).map((reference) => `${file}: ${reference}`))).toEqual([]);
   // A citation in any other form would go unchecked.
-  const unread = /docs\/internals\/aisbf (?!\$\{|\d|D\d)/;
+  const unread = /docs\/internals\/aisbf (?!\$\{|\d|[DE]\d)/;
   expect(citing.filter(({ text }) => unread.test(text)).map(({ file }) => file)).toEqual([]);
 });
 

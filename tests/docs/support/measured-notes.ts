@@ -1,5 +1,5 @@
 /** Matches a section number with an optional item: `5.3`, `12.B 3`, `9 row 4` or `D4`. */
-const REFERENCE = String.raw`(?:\d+(?:\.(?:\d+|[A-H]))?(?: (?:row )?\d+)?|D\d+)`;
+const REFERENCE = String.raw`(?:\d+(?:\.(?:\d+|[A-H]))?(?: (?:row )?\d+)?|[DE]\d+)`;
 const REMARK = String.raw`(?: \([^)]*\))?`;
 const CITATION = new RegExp(`docs/internals/aisbf (${REFERENCE}${REMARK}(?:(?:,| and) ${REFERENCE}${REMARK})*)`, 'g');
 
@@ -14,7 +14,7 @@ export function citable(page: string): readonly string[] {
   const found: string[] = [];
   let section = '';
   for (const line of page.split('\n')) {
-    const heading = /^#+ (\d+(?:\.(?:\d+|[A-H]))?|D\d+) /.exec(line)?.[1];
+    const heading = /^#+ (\d+(?:\.(?:\d+|[A-H]))?|[DE]\d+) /.exec(line)?.[1];
     if (heading !== undefined) {
       section = heading;
       found.push(heading);

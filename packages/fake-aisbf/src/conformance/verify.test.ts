@@ -66,7 +66,7 @@ describe('the recorded releases', () => {
   const releases = knownReleases();
 
   it('include the responses of each release that was recorded', () => {
-    expect(releases.map(({ name }) => name)).toEqual(['0.99.82', '0.99.84', '0.99.87', '0.99.92', '0.99.92-repaired']);
+    expect(releases.map(({ name }) => name)).toEqual(['0.99.82', '0.99.84', '0.99.87', '0.99.92', '0.99.92-repaired', '0.100.0']);
   });
 
   it.each(releases.map((one) => [one.name, one] as const))(
