@@ -1,6 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { BuiltInKind } from '../checks/registry.js';
 import type { Identity } from '../cluster-file/cluster.js';
+import { isNestedRoute } from '../engine/probes/chat.js';
 import type { CaseId } from '../model/case-id.js';
 import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { ErrorClass } from '../model/observation.js';
@@ -207,11 +208,14 @@ export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonl
 export const servingNodeOf = (judged: JudgedCase): string | undefined =>
   judged.test.node ?? judged.factors.node ?? dataString(judged, 'servedNode');
 
+/** Nodes list an inner route as a provider called `rotation` or `autoselect`. */
+export const withoutInnerRoutes = (providers: readonly string[]): readonly string[] => providers.filter((one) => !isNestedRoute(one));
+
 /** Returns every provider that a test case may have reached. If the route's providers are unknown, it returns those named in the response. */
 export const providersOf = (testCase: JudgedCase): readonly string[] => {
   const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
   if (provider !== undefined) return [provider];
-  const candidates = testCase.factors.candidates ?? dataStrings(testCase, 'candidates');
+  const candidates = withoutInnerRoutes(testCase.factors.candidates ?? dataStrings(testCase, 'candidates'));
   if (candidates.length > 0) return candidates;
   const served = dataString(testCase, 'servedProvider');
   return uniq([

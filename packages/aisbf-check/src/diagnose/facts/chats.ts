@@ -2,6 +2,8 @@ import { isPlainObject } from 'es-toolkit';
 import { isOwnRejection } from '../../contracts/error-texts.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { routeInPath } from '../../contracts/provider-endpoints.js';
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
+import { withoutInnerRoutes } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { sentExchanges } from './exchanges.js';
@@ -42,7 +44,7 @@ export function modelOfChat(chat: Exchange): string | undefined {
 export function reachableProvidersOf({ request: { factors, chat } }: Exchange): readonly string[] {
   if (factors.provider !== undefined) return [factors.provider];
   // A request can record the same list in two places: for the diagnosis, and for the guard against harmful chats.
-  return factors.candidates ?? chat?.providers ?? [];
+  return withoutInnerRoutes(factors.candidates ?? chat?.providers ?? []);
 }
 
 /**
@@ -58,6 +60,16 @@ export function isEmptyStream({ request, http }: Exchange): boolean {
 export function isProviderError(chat: Exchange): boolean {
   const passesOnError = chat.reading.author === 'provider' && !isCompleted(chat);
   return passesOnError || isEmptyStream(chat);
+}
+
+/**
+ * True if a node passed on a provider's error for this test. Each chat may go to another member, so such an error is no evidence against
+ * the balancer. A stream that is only cut or malformed does not count, because a balancer can do that too.
+ */
+export function quotesProvider(view: RunView, testCase: JudgedCase): boolean {
+  const chat = decisiveChat(view, testCase);
+  if (chat?.http === undefined || chat.reading.author !== 'provider' || isCompleted(chat)) return false;
+  return chat.http.status >= 400 || quotedStatusIn(chat.reading.meaning.detail) > 0;
 }
 
 /**

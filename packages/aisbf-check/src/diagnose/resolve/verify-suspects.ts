@@ -4,7 +4,7 @@ import { casesWithIds, isFailedCase, providersOf } from '../../judge/result-quer
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
-import { chatsOf, decisiveChat, reachableProvidersOf } from '../facts/chats.js';
+import { chatsOf, decisiveChat, quotesProvider, reachableProvidersOf } from '../facts/chats.js';
 import { cutLinksOf } from '../facts/cut-links.js';
 import { levelsOf } from '../facts/factors.js';
 import { timedOut } from '../facts/node-states.js';
@@ -15,7 +15,14 @@ import { evidenceIdsOf, hasSuspect, suspectsOf } from './claim-helpers.js';
 import { type Blame, componentsAtFault, failsNoMoreThanOthers, passesDifferingOnlyIn, VERIFIABLE_SUSPECT_KINDS } from './verify-rates.js';
 
 /** Each of these is a sufficient reason to clear the suspects. A `Blame` holds a claim's suspects of one `kind`, and their `failures`. */
-const REFUTATIONS = [failsNoMoreThanOthers, failsMostlyWithoutSuspects, failsOnlyOnSomePaths, isOtherProviderFailing, hasNoFailedChat];
+const REFUTATIONS = [
+  failsNoMoreThanOthers,
+  failsMostlyWithoutSuspects,
+  failsOnlyOnSomePaths,
+  isOtherProviderFailing,
+  hasNoFailedChat,
+  hasOnlyProviderErrors,
+];
 
 /**
  * True if the run clears a node, token, route, provider or balancer that a claim suspects.
@@ -119,6 +126,12 @@ function isOtherProviderFailing(blame: Blame): boolean {
   const failingProviders = new Set(failedChatsOf(view).map(({ request }) => request.factors.provider));
   const isProvenToWork = (provider: string): boolean => directCallsToProvider(view, provider).length > 0 && !failingProviders.has(provider);
   return suspects.every(isProvenToWork) && failures.flatMap(providersOf).some((provider) => failingProviders.has(provider));
+}
+
+/** True if the balancer alone is blamed for errors that providers wrote. A claim that also names the node behind it has other evidence. */
+function hasOnlyProviderErrors({ view, claim, kind, failures }: Blame): boolean {
+  if (kind !== 'entry' || hasSuspect(claim, 'node')) return false;
+  return failures.length > 0 && failures.every((failure) => quotesProvider(view, failure));
 }
 
 const failedChatsOf = (view: RunView) => chatsOf(view).filter((chat) => !isCompleted(chat));

@@ -60,6 +60,12 @@ function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] 
   return passing.length > 0 && intersection(failing, passing).length === 0 ? failing : [];
 }
 
+/** With these codes, a node says that providers failed, or that it does not call them for a while because they failed before. */
+const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
+
+/** True for an error that a node reports about providers, or passes on from them (`by: upstream`). */
+const isProviderError = (test: JudgedCase): boolean => failedWith(test, ...PROVIDER_ERRORS) || dataString(test, 'by') === 'upstream';
+
 export const isStraightToNode = ({ test }: JudgedCase): boolean => test.entry === 'direct';
 
 /**
@@ -81,15 +87,11 @@ function scopeByComparison(failures: readonly JudgedCase[], passes: readonly Jud
     return { kind: isUnproven ? 'may-vary' : 'node', suspects: nodes };
   }
   const failsOnlyThroughBalancer = failures.every(isThroughBalancer) && passes.some(isStraightToNode);
-  return failsOnlyThroughBalancer ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
+  return failsOnlyThroughBalancer && !failures.every(isProviderError) ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
 }
 
-/** With these codes, a node says that providers failed, or that it does not call them for a while because they failed before. */
-const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
-
-/** Blames the providers if every failure is an error that a node reports about them, or passes on from them (`by: upstream`). */
+/** Blames the providers if every failure is an error of theirs. */
 function scopeOfProviderErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
-  const isProviderError = (test: JudgedCase): boolean => failedWith(test, ...PROVIDER_ERRORS) || dataString(test, 'by') === 'upstream';
   const providers = uniq(failures.flatMap(providersOf));
   if (providers.length === 0 || !failures.every(isProviderError)) return undefined;
   return { kind: 'provider-error', suspects: providers.map(providerSuspect) };
