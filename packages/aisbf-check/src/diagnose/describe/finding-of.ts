@@ -7,7 +7,7 @@ import { sparedTargetFacts } from '../claims/declared-routes.js';
 import { evidenceOf } from '../claims/evidence.js';
 import { patternOfClaim } from '../facts/claim-pattern.js';
 import { failedRequestCommand } from '../phrases/failed-request.js';
-import { ownLoadFacts } from '../phrases/own-load.js';
+import { ownLoadFacts, withPaceAdvice } from '../phrases/own-load.js';
 import { suspectNames } from '../phrases/suspect-names.js';
 import { withCacheComment } from '../phrases/uncached-body.js';
 import type { Claim } from '../rule.js';
@@ -67,12 +67,13 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const chosenAdvice = denied === undefined ? usualAdvice() : { firstCheck: denied };
   const modelHint = failedModelHint(ownView, claim, chosenAdvice.firstCheck);
+  const steps = compact([ignoredProxyAdvice(view, claim), withAccessProxyHint(view, claim, chosenAdvice.firstCheck), modelHint]);
   const next = once(() => withCacheComment(claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim)));
   return {
     ...omit(claim.finding, ['facts', 'likely']),
     title: specificTitle(view, claim) ?? title,
     ...chosenAdvice,
-    firstCheck: compact([ignoredProxyAdvice(view, claim), withAccessProxyHint(view, claim, chosenAdvice.firstCheck), modelHint]).join(' '),
+    firstCheck: withPaceAdvice(view, steps.join(' '), claim.finding.culprits, casesWithIds(view, claim.explains)),
     ...omitUndefined({ pattern }),
     ...acceptLinesOf(view, claim),
     symptom: observedSymptom(view, claim),

@@ -1,5 +1,5 @@
-import { mayBeStrayError } from '../../contracts/quoted-status.js';
-import { isFailedCase, isPassedCase, providersOf } from '../../judge/result-queries.js';
+import { mayBeStrayError, quotedStatusIn } from '../../contracts/quoted-status.js';
+import { isFailedCase, isPassedCase, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
@@ -13,6 +13,8 @@ import { respondersOf } from './rotations.js';
 const mayBeChance = ({ chat }: ProviderFailure): boolean =>
   mayBeStrayError(chat.reading.meaning) && commonPermanentCause([chat]) === undefined;
 
+const isDeclared = ({ ctx }: RunView, { test }: JudgedCase): boolean => declaredSpecNameOf(ctx.cluster, test) !== undefined;
+
 /** True if each declared test that may reach the provider through this node got a reply there, or has another member that works there. */
 export function testsSurviveOn(view: RunView, node: string, provider: string): boolean {
   const worksThere = (other: string): boolean =>
@@ -25,7 +27,7 @@ export function testsSurviveOn(view: RunView, node: string, provider: string): b
   }
   return view.cases
     .filter((judged) => (judged.test.node ?? node) === node && providersOf(judged).includes(provider))
-    .filter(({ test }) => declaredSpecNameOf(view.ctx.cluster, test) !== undefined)
+    .filter((test) => isDeclared(view, test))
     .every(survives);
 }
 
@@ -33,7 +35,15 @@ export interface StrayError extends ProviderFailure {
   readonly node: string;
 }
 
-/** Returns the errors that are a single sample: the only failure of their provider and of their node, which the declared tests survive. */
+/** On the only node, a 429 gets no second try. So the run cannot tell whether it lasts, and the tests that follow have no result. */
+function isUnrepeatedRateLimit(view: RunView, { provider, chat }: ProviderFailure): boolean {
+  const { code, detail } = chat.reading.meaning;
+  if (probedNodesOf(view).length > 1 || (code !== 'upstream-rate-limited' && quotedStatusIn(detail) !== 429)) return false;
+  const hasFailedTest = view.cases.some((test) => isFailedCase(test) && decisiveChat(view, test) === chat && isDeclared(view, test));
+  return !hasFailedTest && !neverCompletes(view, provider);
+}
+
+/** Returns the errors that are a single sample: the only failure of their provider and of their node, with which no declared test fails. */
 export const strayErrorsOf = memoizePerObject((view: RunView): readonly StrayError[] => {
   const failures = providerFailuresOf(view);
   return failures.filter(mayBeChance).flatMap((failure) => {
@@ -42,6 +52,8 @@ export const strayErrorsOf = memoizePerObject((view: RunView): readonly StrayErr
     const isUnrelated = (other: ProviderFailure): boolean =>
       other.provider !== provider && (other.node !== node || neverCompletes(view, other.provider));
     const isAlone = failures.every((other) => other === failure || isUnrelated(other));
-    return node !== undefined && isAlone && testsSurviveOn(view, node, provider) ? { ...failure, node } : [];
+    return node !== undefined && isAlone && (testsSurviveOn(view, node, provider) || isUnrepeatedRateLimit(view, failure))
+      ? { ...failure, node }
+      : [];
   });
 });

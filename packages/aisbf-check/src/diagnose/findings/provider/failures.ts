@@ -136,6 +136,10 @@ export const providerIntermittent = {
       firstCheck:
         "Count the errors from {provider} in the logs of {node} and of another node. One error needs no repair. If only {node} has many, compare its entry in providers.json and its outbound proxy with that node's.",
     },
+    'only-node': {
+      firstCheck:
+        "Count the errors from {provider} in the log of {node}. One error needs no repair, so run again if tests have no result. If there are many, compare them with the provider's limits and status page.",
+    },
     slow: {
       title: 'Some calls to provider {suspect} are too slow',
       firstCheck: "Time twenty direct requests to the endpoint of {suspect}, and compare the slowest with the routes' limit.",

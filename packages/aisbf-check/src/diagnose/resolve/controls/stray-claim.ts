@@ -1,4 +1,4 @@
-import { casesWithIds } from '../../../judge/result-queries.js';
+import { casesWithIds, probedNodesOf } from '../../../judge/result-queries.js';
 import type { RunView } from '../../../judge/run-view.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import type { StrayError } from '../../facts/stray-errors.js';
@@ -20,8 +20,9 @@ export function warnOfStrayError(view: RunView, claims: readonly Claim[], { prov
       suspectsOf(claim, 'node').every((suspect) => suspect === node) &&
       failuresOf(view, claim).every(({ result }) => result.evidence.includes(chat.request.key)),
   );
+  const refinement = probedNodesOf(view).length === 1 ? 'only-node' : undefined;
   const warning = makeClaim('controls', {
-    finding: { id: 'provider-intermittent', variant: 'one-sample', values: { node, provider } },
+    finding: { id: 'provider-intermittent', variant: 'one-sample', refinement, values: { node, provider } },
     suspects: [providerSuspect(provider)],
     facts: [`this is one sample, which cannot tell a stray error from a lasting one on ${node}`],
     explains: casesWithIds(view, [...explainedBy(former)]),
