@@ -18,6 +18,14 @@ export const withoutMarkers = (json: string): string => json.split(MARKER_IN_JSO
 /** Returns spaces and line breaks that make a prompt unique for the response cache. */
 export const cacheMarker = (source: unknown): string => digest(source, MARKER_LENGTH).replace(/[0-7]/g, ' ').replace(/\S/g, '\n');
 
+/** Makes the JSON text of a chat unique once more. A built-in prompt has no marker, but begins with a unique word. */
+export function withOtherMarker(json: string, source: unknown): string {
+  const spaces = JSON.stringify(cacheMarker(source)).slice(1, -1);
+  return json
+    .replace(new RegExp(MARKER_IN_JSON, 'g'), (marker) => marker.replace(new RegExp(SPACES_IN_JSON), spaces))
+    .replace(/(?<="aisbf-check )\w+(?=: )/, (word) => digest([word, source], word.length));
+}
+
 /** Returns the seed of everything that no cache may have seen. It differs between runs with the same `--seed`. */
 export const saltedSeed = ({ seed, salt }: { readonly seed: string; readonly salt?: string }): string =>
   salt === undefined ? seed : `${seed} ${salt}`;

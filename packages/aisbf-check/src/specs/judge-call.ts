@@ -4,6 +4,7 @@ import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts
 import { droppedForOllama } from '../contracts/release-limits.js';
 import { isReleasedPath } from '../contracts/released-paths.js';
 import { sendAndJudgeChat } from '../engine/chat/judge-chat.js';
+import { servingProvidersOf } from '../engine/chat/service.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
 import { pass } from '../engine/results.js';
 import { withoutResponse } from '../engine/without-response.js';
@@ -153,7 +154,9 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   if (wrongStatus !== undefined) {
     return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
   }
-  const observed = { request, response, durationMs, variables, members, schemas: ctx.contract.schemas };
+  const asksWhoAnswered = exchange !== undefined && step.expect.some(({ kind }) => kind === 'answeredBy');
+  const responders = asksWhoAnswered ? yield* servingProvidersOf(ctx, exchange.request) : undefined;
+  const observed = { request, response, durationMs, variables, members, responders, schemas: ctx.contract.schemas };
   const evaluations = step.expect.filter(isOfResponse).map((assertion) => ({
     at: assertion.at,
     evaluation: evaluateOrRecall(assertion, observed, beforeRedaction?.outcomes[step.expect.indexOf(assertion)]),

@@ -1,9 +1,9 @@
-import { intersection, uniqBy } from 'es-toolkit';
+import { uniqBy } from 'es-toolkit';
 import { reportedUsage } from '../../contracts/completion-details.js';
 import type { Member } from '../../contracts/contract.js';
 import { missingNameIn } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
-import { comesBefore, type RankedMember, resolveRoute } from '../../contracts/route.js';
+import { membersBefore, type RankedMember, resolveRoute } from '../../contracts/route.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memberName } from '../../model/member-result.js';
 import { decisiveChat, modelOfChat, nodeOfChat } from './chats.js';
@@ -33,17 +33,7 @@ export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readon
 export function passedOverMembers(view: RunView, chat: Exchange, mayHaveResponded: (member: Member) => boolean): readonly Member[] {
   const rotations = rotationsOfChat(view, chat);
   const possibleResponders = narrowByReportedModel(rotations.flat().filter(mayHaveResponded), chat);
-  const passedOver: Member[] = [];
-  for (const members of rotations) {
-    const responders = intersection(members, possibleResponders);
-    // The response did not come through this rotation.
-    if (responders.length === 0) continue;
-    const preferred = members.filter((member) => responders.every((responder) => comesBefore(member, responder)));
-    // The node's first choice may have responded, so a failover is not certain.
-    if (preferred.length === 0) return [];
-    passedOver.push(...preferred);
-  }
-  return uniqBy(passedOver, memberName);
+  return uniqBy(membersBefore(rotations, possibleResponders), memberName);
 }
 
 /** Keeps the members whose model the completion names. If it names none of them, all are kept. */

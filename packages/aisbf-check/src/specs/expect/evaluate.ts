@@ -21,6 +21,8 @@ export interface Observed {
   readonly schemas: Contract['schemas'];
   /** The providers that the route of a chat may send the prompt to, if a node lists them. */
   readonly members?: readonly string[] | undefined;
+  /** The providers that may have written the completion of a chat. */
+  readonly responders?: readonly string[] | undefined;
 }
 
 /** An expectation that one response decides. */

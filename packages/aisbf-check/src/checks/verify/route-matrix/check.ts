@@ -1,5 +1,6 @@
 import { chatCases, chatCost, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
 import type { ChatKind } from '../../../engine/chat/judge-chat.js';
+import { repeatIfFailedOver } from '../../../engine/chat/repeat-failover.js';
 import { judgeRouteCall, judgeRouteChat } from '../../../engine/chat/route-chat.js';
 import { maxRouteMemberCost, withRouteMemberTests } from '../../../engine/chat/route-member-tests.js';
 import { type Check, defineCheck } from '../../../engine/check.js';
@@ -35,6 +36,8 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route requires a chat');
     const specChat = yield* specChatFor(ctx, testCase);
     const { result, sent } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
-    return yield* withRouteMemberTests(ctx, testCase, { result, chat: sent?.question }, (chatResult) => chatResult);
+    const tested = yield* withRouteMemberTests(ctx, testCase, { result, chat: sent?.question }, (chatResult) => chatResult);
+    if (sent !== undefined && specChat === undefined && tested.status !== 'fail') yield* repeatIfFailedOver(ctx, sent.question);
+    return tested;
   },
 });

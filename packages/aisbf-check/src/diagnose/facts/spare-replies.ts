@@ -1,0 +1,74 @@
+import { memoize, uniqBy } from 'es-toolkit';
+import type { Exchange } from '../../contracts/exchange.js';
+import { reportedModelOf } from '../../engine/chat/responders.js';
+import { acceptsSpare, listedRouteOf, type Service, serviceOf, type TestService, testOfRouteChat } from '../../engine/chat/service.js';
+import { mapByKnownKey } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { memoizePerObject } from '../../model/once.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { specOf } from '../../specs/spec-of.js';
+import { rotationsOfChat } from './chat-members.js';
+import { chatsOf, isStream, modelOfChat, nodeOfChat } from './chats.js';
+import { isCooldownRefusalOf, ownCooldownsOf } from './own-cooldowns.js';
+import { isCompleted } from './provider-calls.js';
+
+/** Two direct chats with the same marks show the same about a member. */
+const marksOf = (chat: Exchange): string =>
+  JSON.stringify([modelOfChat(chat), isStream(chat), reportedModelOf(chat), chat.reading.meaning.servedBy]);
+
+const completedDirectChatsOf = (view: RunView): readonly Exchange[] =>
+  chatsOf(view).filter((chat) => chat.request.chat?.kind === 'direct' && isCompleted(chat));
+
+/** A node may have another endpoint for a provider, so only its own direct chats show how the members respond there. */
+const directChatsOn = memoizePerObject((view: RunView) => {
+  const completed = completedDirectChatsOf(view);
+  return memoize((node: string | undefined) => {
+    const own = completed.filter((chat) => node === undefined || nodeOfChat(chat) === node);
+    return uniqBy(own, marksOf);
+  });
+});
+
+export function serviceOfChat(view: RunView, chat: Exchange): Service {
+  const choices = listedRouteOf(view.ctx, chat) === undefined ? [] : rotationsOfChat(view, chat);
+  return serviceOf(view.ctx, choices, directChatsOn(view)(nodeOfChat(chat)), chat);
+}
+
+export interface ServedTest extends TestService {
+  readonly test: JudgedCase;
+  readonly chat: Exchange;
+}
+
+/** Returns how routes have served the chats of declared tests. A spare's reply that its spec accepts is left out. */
+export const servedTestsOf = memoizePerObject((view: RunView): readonly ServedTest[] => {
+  const { cluster } = view.ctx;
+  const chatsByKey = mapByKnownKey(chatsOf(view).filter(isCompleted), ({ request }) => request.key);
+  const declared = view.cases.filter(({ test }) => declaredSpecNameOf(cluster, test) !== undefined);
+  const acceptedChats = new Set<Exchange>();
+  const served = declared.flatMap((test) =>
+    test.result.evidence
+      .flatMap((key) => chatsByKey.get(key) ?? [])
+      .flatMap((chat) => {
+        const call = testOfRouteChat(chat.request);
+        if (call === undefined) return [];
+        const service = serviceOfChat(view, chat);
+        const spec = specOf(cluster, test.test);
+        if (spec !== undefined && service.passedOver.length > 0 && acceptsSpare(spec, service)) acceptedChats.add(chat);
+        return { ...service, call, node: nodeOfChat(chat), test, chat };
+      }),
+  );
+  // An entry of `routes` may use the chat of a spec.
+  return served.filter(({ chat }) => !acceptedChats.has(chat));
+});
+
+/**
+ * In a cooldown, every chat goes to a spare, and a response does not say so. Returns the last time at which the provider was certainly not
+ * yet in one. That is infinite if the run saw no cooldown.
+ */
+export function lastUseBeforeCooldownMs(view: RunView, provider: string): number {
+  const refusals = chatsOf(view).filter((chat) => isCooldownRefusalOf(provider, chat));
+  const cooldowns = ownCooldownsOf(view).filter((cooldown) => cooldown.provider === provider);
+  const seenMs = Math.min(...[...refusals, ...cooldowns].map(({ fromMs }) => fromMs));
+  if (!Number.isFinite(seenMs)) return seenMs;
+  const uses = completedDirectChatsOf(view).filter(({ request, fromMs }) => request.factors.provider === provider && fromMs <= seenMs);
+  return Math.max(...uses.map(({ fromMs }) => fromMs));
+}
