@@ -6,11 +6,15 @@ import { type CompletionContent, type Protocol, splitIntoWords, sse } from './re
 /** Captures the model and the method. */
 export const GEMINI_CHAT_PATH = /\/v1(?:beta)?\/(?:models\/)?(.+):(generateContent|streamGenerateContent)$/;
 
-const requestSchema = z.object({ contents: z.array(z.object({ parts: z.array(z.unknown()) })) }).catch({ contents: [] });
+const requestSchema = z
+  .object({ contents: z.array(z.object({ role: z.string().catch(''), parts: z.array(z.unknown()) })) })
+  .catch({ contents: [] });
 
 export function readGeminiCompletion(body: unknown, path: string): Completion {
   const [, model, method] = GEMINI_CHAT_PATH.exec(path) ?? [];
-  const messages = requestSchema.parse(body).contents.map(({ parts }) => ({ content: parts }));
+  const messages = requestSchema
+    .parse(body)
+    .contents.map(({ role, parts }) => ({ role: role === 'model' ? 'assistant' : role, content: parts }));
   return readCompletion({ model, messages, stream: method === 'streamGenerateContent' });
 }
 

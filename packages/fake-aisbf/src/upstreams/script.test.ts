@@ -136,6 +136,17 @@ describe.each(['plain', 'streamed'])('a %s chat', (form) => {
   });
 });
 
+test.each([
+  ['/chat/completions', 'messages', [{ role: 'user' }], [{ role: 'assistant' }, { role: 'tool' }]],
+  ['/responses', 'input', [{ role: 'user' }], [{ role: 'assistant' }, { type: 'function_call' }, { type: 'function_call_output' }]],
+  ['/v1beta/models/m1:generateContent', 'contents', [{ role: 'user', parts: [] }], [{ role: 'model', parts: [] }]],
+])('a rule with turn fits only that turn at %s', async (path, key, first, added) => {
+  const replyTo = async (messages: object[]) => (await post([{ when: { turn: 2 }, text: 'Second.' }], path, { [key]: messages })).text();
+  expect(await replyTo(first)).not.toContain('Second.');
+  expect(await replyTo([...first, ...added])).toContain('Second.');
+  expect(await replyTo([...first, ...added, ...first, ...added])).not.toContain('Second.');
+});
+
 test.each([false, true])('the Responses API has a text before a call with a new id (stream: %s)', async (stream) => {
   const script = [{ times: 1, text: 'Let me look.', toolCall: { name: 'refund' } }];
   const input = [{ type: 'function_call_output', call_id: 'call_4', output: 'ok' }];

@@ -30,6 +30,8 @@ const conditionSchema = z.strictObject({
   contains: z.string().optional(),
   /** Parts of earlier messages. With it, `contains` must be in the last message. */
   after: z.array(z.string()).optional(),
+  /** The number of the reply in its conversation, from 1. Ollama's protocol has no turns, so there this always fits. */
+  turn: z.int().positive().optional(),
 });
 
 export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
@@ -90,6 +92,7 @@ export interface ReceivedRequest {
   readonly model: string;
   readonly text: string;
   readonly lastText?: string;
+  readonly turn?: number | undefined;
 }
 
 /** The providers share the rules of a script. Parsing copies them, so a script that is set again starts anew. */
@@ -103,14 +106,15 @@ export function countUse(rule: ScriptRule): void {
 
 export function matchingRules(
   script: readonly ScriptRule[],
-  { provider, model, text, lastText = text }: ReceivedRequest,
+  { provider, model, text, lastText = text, turn }: ReceivedRequest,
 ): readonly ScriptRule[] {
   return script.filter(hasUsesLeft).filter(({ when = {} }) => {
     const providerMatches = when.provider === undefined || when.provider === provider;
     const modelMatches = when.model === undefined || when.model === model || when.model === `${provider}/${model}`;
     const textMatches = when.contains === undefined || (when.after ? lastText : text).includes(when.contains);
     const historyMatches = (when.after ?? []).every((part) => text.includes(part));
-    return providerMatches && modelMatches && textMatches && historyMatches;
+    const turnMatches = when.turn === undefined || turn === undefined || when.turn === turn;
+    return providerMatches && modelMatches && textMatches && historyMatches && turnMatches;
   });
 }
 
