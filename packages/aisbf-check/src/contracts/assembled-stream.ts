@@ -1,4 +1,4 @@
-import { groupBy, isPlainObject, pickBy } from 'es-toolkit';
+import { groupBy, isPlainObject, omit, pickBy } from 'es-toolkit';
 import { z } from 'zod';
 import type { HttpResponse } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
@@ -27,12 +27,18 @@ function messageOf(deltas: readonly z.output<typeof deltaSchema>[]): Fields {
     .filter((name) => name !== 'role')
     .map((name) => [name, deltas.map((delta) => textIn(delta[name])).join('')])
     .filter(([, text]) => text !== '');
-  const calls = joinToolCalls(deltas.flatMap((delta) => delta.tool_calls ?? []));
+  const callParts = deltas.flatMap((delta) => delta.tool_calls ?? []);
+  const calls = joinToolCalls(callParts);
+  // Some providers sign a call in a field of their own, and reject a history that lacks it.
+  const ownFieldsOf = (id: string | null): Fields =>
+    pickBy(omit<Fields, string>(callParts.find((part) => part.id === id) ?? {}, ['index']), (value) => value !== null);
   return {
     content: null,
     ...fields,
     ...Object.fromEntries(texts),
-    ...(calls.length > 0 && { tool_calls: calls.map(({ id = null, ...called }) => ({ id, type: 'function', function: called })) }),
+    ...(calls.length > 0 && {
+      tool_calls: calls.map(({ id = null, ...called }) => ({ ...ownFieldsOf(id), id, type: 'function', function: called })),
+    }),
   };
 }
 
