@@ -74,6 +74,7 @@ describe('searching the guides and the reference', () => {
     ['upgrade', 'updating'],
     ['test streaming', 'recipes'],
     ['how do I test tool calls', 'recipes'],
+    ['agent tool loop', 'recipes'],
     ['maxLatencyMs', 'spec-keys'],
     ['toolCall', 'spec-keys'],
     ['entry.upstreamHeader', 'cluster-keys'],

@@ -21,6 +21,7 @@ test('the reference names every key', () => {
 
 test('the examples of the guides pass on a healthy lab', async () => {
   const script = [
+    { when: { contains: '"shipped"' }, text: 'It has shipped.' },
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
     { when: { contains: 'return an order' }, text: 'Within 30 days.' },
     { when: { contains: 'as JSON' }, json: { status: 'shipped' } },
@@ -44,7 +45,7 @@ test('the examples of the guides pass on a healthy lab', async () => {
   expect(stdout, stderr).not.toBe('');
   const { specs = [] } = documentSchema.parse(JSON.parse(stdout));
   expect(specs.flatMap(({ tests }) => tests).filter(({ status }) => status !== 'pass')).toEqual([]);
-  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(12);
+  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(13);
   expect(specs.filter(({ name }) => name.startsWith('consistency '))).toHaveLength(3);
   expect(exitCode).toBe(0);
 });

@@ -117,11 +117,15 @@ const sent = (keys: string, expected: string): string => `as: ops, chat: { ${key
 const HI = 'model: alpha/m, prompt: hi';
 const SAYS_HI = '"messages[0].content": { contains: hi }';
 
+const nextTurn = (prompt: string, keys: string): string =>
+  `as: ops, steps: [{ chat: { model: alpha/m, prompt: ${prompt}, tools: ${TOOLS} } }, { chat: { ${keys} }, expect: { content: { contains: shipped } } }]`;
 const CHAT_KEYS: Rows = {
   file: [sent('file: §', SAYS_HI), 'request.json', 'app.yaml'],
   model: [sent('model: §, prompt: hi', 'model: alpha/m'), 'alpha/m', 'alpha/n'],
   prompt: [sent('model: alpha/m, prompt: §', SAYS_HI), 'hi', 'bye'],
   messages: [sent('model: alpha/m, messages: [{ role: user, content: § }]', SAYS_HI), 'hi', 'bye'],
+  toolResults: [nextTurn('call get', 'toolResults: { get: § }'), 'shipped', 'lost'],
+  reply: [nextTurn('hi', 'reply: §'), 'shipped', 'lost'],
   max_tokens: [sent(`${HI}, max_tokens: §`, 'max_tokens: 7'), '7', '8'],
   temperature: [sent(`${HI}, temperature: §`, 'temperature: 1'), '1', '0'],
   stream: [`forceStream: true, ${sent(`${HI}, stream: §`, 'stream: true')}`, 'true', 'false'],

@@ -1,10 +1,12 @@
 import { mapValues, pickBy } from 'es-toolkit';
+import { isJsonObject } from '../model/json-value.js';
 import type { HttpResponse } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import type { Assertion, Capture, Spec, SpecStep } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 import { capturesOf } from './before-redaction.js';
 import { evaluate, isOfResponse } from './expect/evaluate.js';
+import { withToolResults } from './send/tool-results.js';
 import { fillJson, fillMatcher, fillText, type Variables, variablesIn } from './variables.js';
 
 export interface DryRunStep {
@@ -57,7 +59,8 @@ export function dryRunSpec({ steps }: Spec, respond: (body: Json) => object | un
     const variables = { ...placeholders, ...known };
     const step = { ...written, expect: written.expect.map((assertion) => fillAssertion(assertion, known)) };
     const template = bodyOf(written);
-    const body = template === undefined ? undefined : fillJson(template, variables);
+    const filled = template === undefined ? undefined : fillJson(template, variables);
+    const body = isJsonObject(filled) ? withToolResults(filled) : filled;
     const answer = body === undefined ? undefined : respond(body);
     if (answer === undefined) return { step, body, unmet: [] };
     const response = responseWith(answer);

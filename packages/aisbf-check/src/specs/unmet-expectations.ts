@@ -9,6 +9,7 @@ function keyOf(assertion: Assertion): string {
   if (assertion.kind === 'shippedSchema') return 'schema';
   if (assertion.kind === 'noToolCall') return 'toolCall';
   if (assertion.kind === 'forbiddenToolCall') return `toolCall.not.${assertion.name}`;
+  if (assertion.kind === 'answerableCalls') return 'toolResults';
   if (assertion.kind === 'noOtherToolCall') return 'toolCall.exactly';
   return 'expression' in assertion ? `${assertion.kind}.${assertion.expression}` : assertion.kind;
 }

@@ -43,7 +43,14 @@ export interface FailedChat {
 export const TEXT_EXPECTATIONS: readonly ExpectationKind[] = ['content', 'contentSchema', 'contentJson', 'json', 'body', 'schema'];
 
 /** These expectations can fail because of the tool calls of a reply. */
-export const TOOL_EXPECTATIONS: readonly ExpectationKind[] = ['toolCall', 'noToolCall', 'noOtherToolCall', 'finishReason', 'json'];
+export const TOOL_EXPECTATIONS: readonly ExpectationKind[] = [
+  'toolCall',
+  'noToolCall',
+  'noOtherToolCall',
+  'answerableCalls',
+  'finishReason',
+  'json',
+];
 
 export const missedOneOf = ({ missedExpectation }: FailedChat, kinds: readonly ExpectationKind[]): boolean =>
   missedExpectation !== undefined && kinds.includes(missedExpectation);

@@ -9,7 +9,7 @@ import { type Clue, type ExpectationKind, type FailedChat, missedOneOf, TEXT_EXP
 const EXPECTATIONS_AFFECTED_BY_PART: Readonly<Record<'images' | 'tools', readonly ExpectationKind[]>> = {
   images: ['content', 'contentSchema', 'contentJson'],
   // A model without tools calls none, so `noToolCall` and `noOtherToolCall` are not affected.
-  tools: ['toolCall', 'finishReason', 'json'],
+  tools: ['toolCall', 'answerableCalls', 'finishReason', 'json'],
 };
 
 /**

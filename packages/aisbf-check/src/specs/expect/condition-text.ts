@@ -50,6 +50,10 @@ export function conditionText(expected: Expected | Capture): string {
       return `no call other than ${expected.names.join(', ')}`;
     case 'noToolCall':
       return 'no tool call';
+    case 'answerableCalls':
+      return expected.names.length === 0
+        ? 'no tool call, because the next turn has no toolResults'
+        : `a call of ${expected.names.join(' or ')} and of no other tool, because toolResults has no other result`;
     case 'servedBy':
       return `a route and a response of only ${expected.providers.join(' or ')}`;
     case 'answeredBy':

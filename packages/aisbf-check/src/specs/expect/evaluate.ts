@@ -68,6 +68,7 @@ function evaluateByKind(expected: ExpectedOfResponse, observed: Observed): Evalu
     case 'noOtherToolCall':
     case 'finishReason':
     case 'noToolCall':
+    case 'answerableCalls':
     case 'answeredBy':
     case 'servedBy':
     case 'maxFirstTokenMs':

@@ -1,8 +1,8 @@
 import { uniq } from 'es-toolkit';
-import { chatSchema } from './spec-schema.js';
+import { chatSchema, OWN_CHAT_KEYS } from './spec-schema.js';
 import type { DroppedFields, SpecSource } from './spec-source.js';
 
-export const PASSED_ON = Object.keys(chatSchema.shape).filter((name) => name !== 'prompt' && name !== 'file');
+export const PASSED_ON = Object.keys(chatSchema.shape).filter((name) => !Object.hasOwn(OWN_CHAT_KEYS, name));
 
 /** Nodes drop `stream_options` too, but a stream reports its usage without it. */
 export const isMissedByProvider = (key: string): boolean => !PASSED_ON.includes(key) && key !== 'stream_options';

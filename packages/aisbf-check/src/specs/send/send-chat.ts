@@ -10,6 +10,7 @@ import { fillChatHeader, fillJson, fillPath, fillText } from '../variables.js';
 import { withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { callerOf } from './route-members.js';
 import { sendInference } from './send-inference.js';
+import { withToolResults } from './tool-results.js';
 
 /** An access proxy rejects the id of one client beside the secret of another. */
 function headersFor({ to, ctx }: StepCall, { headers = {}, prefersEntryHeaders }: ChatAction): Readonly<Record<string, string>> {
@@ -20,7 +21,7 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
   const filled = fillJson(action.fields, call.variables);
   const modelInBody = action.modelInBody === undefined ? target.model : fillText(action.modelInBody, call.variables);
   const fields: ChatAction['fields'] = {
-    ...withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model }, call),
+    ...withTokenLimit({ ...(isJsonObject(filled) ? withToolResults(filled) : {}), model: target.model }, call),
     model: modelInBody,
   };
   const model = call.ctx.contract.parseModel(target.model);

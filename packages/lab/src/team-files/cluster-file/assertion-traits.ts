@@ -28,6 +28,7 @@ const TRAITS: Readonly<Record<Assertion['kind'], readonly Trait[]>> = {
   forbiddenToolCall: ['model-output', 'both-modes'],
   noOtherToolCall: ['model-output', 'both-modes'],
   toolCall: ['model-output', 'both-modes'],
+  answerableCalls: ['model-output', 'both-modes'],
   noToolCall: ['model-output', 'both-modes'],
   finishReason: ['model-output', 'both-modes'],
   maxTokens: ['model-output'],

@@ -4,7 +4,7 @@ import set from 'es-toolkit/compat/set';
 import type { ScriptRule } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { type JsonValue, type Matcher, mergeSchemas, textMatching, valueMatching, valueOfSchema } from './samples.js';
-import { type Assertion, type ExpectedCall, type ModelCall, requiredCalls } from './spec-calls.js';
+import { type Assertion, type ExpectedCall, likelyCalls, type ModelCall, requiredCalls } from './spec-calls.js';
 
 /** Matches `length(data[0].embedding)` and `data[].length(embedding)`. */
 const EMBEDDING_SIZE = /^(length\(data\[-?\d+\]\.embedding\)|data\[(\*|-?\d*)\]\.length\(embedding\))$/;
@@ -52,7 +52,7 @@ function madeUpCall({ name, arguments: matchers = {} }: ExpectedCall, tools: rea
 
 /** A step that reads the calls without naming one gets a call of its first tool. */
 function callsNeededBy({ expect, captures, tools }: ModelCall): readonly ExpectedCall[] {
-  const required = requiredCalls(expect);
+  const required = likelyCalls(expect);
   const readsCalls =
     expect.some((assertion) => assertion.kind === 'finishReason' && assertion.matcher.equals === 'tool_calls') ||
     captures.some(({ from }) => from.kind === 'json' && from.expression.includes('tool_calls'));
@@ -67,7 +67,7 @@ function callReplies(calls: readonly ModelCall[]): readonly ScriptRule[] {
     .toSorted((left, right) => demandOf(right) - demandOf(left))
     .flatMap((call) => {
       const toolCalls = callsNeededBy(call).map((needed) => madeUpCall(needed, call.tools));
-      return toolCalls.length === 0 ? [] : { toolCalls };
+      return toolCalls.length === 0 ? [] : { ...textReply([call]), toolCalls };
     });
 }
 

@@ -1,6 +1,7 @@
 import type { Cluster } from 'aisbf-check/runs';
-import { groupBy, toMerged } from 'es-toolkit';
+import { groupBy, sortBy, takeRightWhile, toMerged } from 'es-toolkit';
 import { z } from 'zod';
+import { toolResultIn } from './turns.js';
 
 /** A test scenario that the user wrote: a list of steps, each with an action and assertions. */
 export type Spec = NonNullable<Cluster['specs']>[number];
@@ -13,6 +14,20 @@ export function requiredCalls(assertions: readonly Assertion[]): readonly Expect
   const calls = assertions.filter((assertion) => assertion.kind === 'toolCall');
   const sameCalls = groupBy(calls, ({ name, besides = [] }) => `${name} ${besides.length}`);
   return Object.values(sameCalls).map((parts) => parts.reduce((merged, part) => toMerged(part, merged)));
+}
+
+/** Returns the calls that the lab makes up for a step: those that it requires, or else the first that its next turn answers. */
+export function likelyCalls(assertions: readonly Assertion[]): readonly ExpectedCall[] {
+  const required = requiredCalls(assertions);
+  const [name] = assertions.flatMap((assertion) => (assertion.kind === 'answerableCalls' ? assertion.names : []));
+  return required.length === 0 && name !== undefined ? [{ name }] : required;
+}
+
+/** A request is recognised by its last message. Of several results, that is the one for the last call. */
+function withLikelyResultLast(messages: readonly unknown[], before: readonly Step[]): readonly unknown[] {
+  const tool = likelyCalls(before.findLast(({ action }) => action.kind === 'chat')?.expect ?? []).at(-1)?.name;
+  const results = takeRightWhile(messages, (message) => toolResultIn(message) !== undefined).flatMap((one) => toolResultIn(one) ?? []);
+  return [...messages.slice(0, messages.length - results.length), ...sortBy(results, [({ resultOf }) => resultOf === tool])];
 }
 
 /** A request for a model that a spec makes. */
@@ -53,12 +68,22 @@ function expectsFailure(assertion: Assertion): boolean {
  */
 export function modelCallsInSpecs(specs: readonly Spec[]): readonly ModelCall[] {
   return specs.flatMap((spec) =>
-    spec.steps.flatMap((step): readonly ModelCall[] => {
+    spec.steps.flatMap((step, index): readonly ModelCall[] => {
       const request = modelRequestSchema.safeParse(bodyOf(step)).data;
       if (request === undefined || request.model.includes('{{')) return [];
       // A step's `as` names one identity, which replaces those of the spec.
       const identities = step.as === undefined ? spec.identities : [step.as];
-      return [{ ...request, identities, expect: step.expect, captures: step.captures, shouldSucceed: !step.expect.some(expectsFailure) }];
+      const messages = withLikelyResultLast(request.messages, spec.steps.slice(0, index));
+      return [
+        {
+          ...request,
+          messages,
+          identities,
+          expect: step.expect,
+          captures: step.captures,
+          shouldSucceed: !step.expect.some(expectsFailure),
+        },
+      ];
     }),
   );
 }

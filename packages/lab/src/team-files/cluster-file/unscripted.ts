@@ -4,20 +4,24 @@ import { differenceBy, isEqual, pick } from 'es-toolkit';
 import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
 import { hasTrait } from './assertion-traits.js';
 import { expectedResponses, previewOf } from './expected-responses.js';
-import type { Assertion, Step } from './spec-calls.js';
+import { type Assertion, requiredCalls, type Step } from './spec-calls.js';
 
 const MODEL_OUTPUT = /\bmessage\.(content|tool_calls)\b|\bembedding\b/;
 
-/** A call of a tool that the chat does not offer is a mistake of the spec, which no script repairs. */
-function needsAnotherResponse(unmet: Assertion | Step['captures'][number], body: unknown): boolean {
+/** A call of a tool that the chat does not offer, or that the next turn does not answer, is a mistake of the spec. No script repairs it. */
+function needsAnotherResponse(unmet: Assertion | Step['captures'][number], step: Step, body: unknown): boolean {
   if ('from' in unmet) return unmet.from.kind === 'content' || (unmet.from.kind === 'json' && MODEL_OUTPUT.test(unmet.from.expression));
   if (unmet.kind === 'toolCall') return readCompletion(body).tools.includes(unmet.name);
+  if (unmet.kind === 'answerableCalls') {
+    const isOffered = (name: string): boolean => readCompletion(body).tools.includes(name);
+    return unmet.names.every(isOffered) && requiredCalls(step.expect).every(({ name }) => unmet.names.includes(name));
+  }
   return unmet.kind === 'json' ? MODEL_OUTPUT.test(unmet.expression) : hasTrait(unmet, 'model-output');
 }
 
 /** Any member of a route may answer. Parsing puts the keys into one order. */
 const forAnyProvider = (script: readonly ScriptRule[]): readonly ScriptRule[] =>
-  scriptSchema.parse(script.map((rule) => ({ ...rule, when: pick(rule.when ?? {}, ['contains', 'after']) })));
+  scriptSchema.parse(script.map((rule) => ({ ...rule, when: pick(rule.when ?? {}, ['contains', 'after', 'turn']) })));
 
 /**
  * Lists the expectations that the made-up responses do not meet, unless the user has scripted that response.
@@ -28,9 +32,9 @@ export function unscriptedExpectations(cluster: Cluster, script: readonly Script
   const usersRules = differenceBy(forAnyProvider(script), forAnyProvider(madeUp), (rule) => JSON.stringify(rule));
   const isScripted = (body: unknown): boolean => !isEqual(previewOf(usersRules, body), previewOf([], body));
   return (cluster.specs ?? []).flatMap((spec) =>
-    dryRunSpec(spec, (body) => previewOf([...usersRules, ...madeUp], body)).flatMap(({ body, unmet }) =>
+    dryRunSpec(spec, (body) => previewOf([...usersRules, ...madeUp], body)).flatMap(({ step, body, unmet }) =>
       unmet
-        .filter((expected) => needsAnotherResponse(expected, body) && !isScripted(body))
+        .filter((expected) => needsAnotherResponse(expected, step, body) && !isScripted(body))
         .map(({ at: { line, column } }) => ({ spec: spec.name, line, column })),
     ),
   );

@@ -114,6 +114,19 @@ test.each([
     `${after('go', '{ role: tool, content: retry }')}, expect: { toolCall: { name: get, arguments: { page: 2 } } }`,
     `${after('go', '{ role: tool, content: done }')}, expect: { toolCall: false }`,
   ],
+  [`${asking('go')}, expect: { toolCall: get, content: { contains: moment } }`],
+  [
+    asking('a long first prompt'),
+    'chat: { toolResults: { get: ok } }, expect: { toolCall: { name: get, arguments: { page: 2 } } }',
+    'chat: { toolResults: { get: ok } }',
+    "chat: { reply: 'yes' }, expect: { content: First }",
+    "chat: { reply: 'yes' }, expect: { content: Second }",
+  ],
+  [
+    `${asking('go').replace('[', '[{ function: { name: put } }, ')}, expect: { content: { matches: 'T-[0-9]' } }, capture: { id: "length(choices)" }`,
+    'chat: { toolResults: { get: [{ id: "{{id}}" }], put: a much longer result that is not sent } }, expect: { content: Shipped }',
+    'chat: { reply: so }, expect: { contentJson: { day: 3 } }',
+  ],
 ])('the lab makes up the responses of conversation %#', async (...steps) => {
   expect(await unscripted(steps)).toEqual([]);
 });

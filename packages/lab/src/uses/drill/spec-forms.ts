@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { hasTrait, type Trait } from '../../team-files/cluster-file/assertion-traits.js';
+import { capturesReply } from '../../team-files/cluster-file/turns.js';
 import { isStreamed, type Spec } from './drill-specs.js';
 
 type Step = Spec['steps'][number];
@@ -28,7 +29,7 @@ function inMode(step: Step, stream: boolean): Step {
   if (step.action.kind !== 'chat') return step;
   // A cached response would hide the outage, so `cache: allow` is dropped.
   const { kind, model, fields } = step.action;
-  if ((fields['stream'] === true) === stream || step.captures.length > 0) return { ...step, action: { kind, model, fields } };
+  if ((fields['stream'] === true) === stream || !step.captures.every(capturesReply)) return { ...step, action: { kind, model, fields } };
   const expect = step.expect.filter((assertion) => hasTrait(assertion, 'both-modes'));
   return { ...step, action: { kind, model, fields: { ...fields, stream } }, expect };
 }

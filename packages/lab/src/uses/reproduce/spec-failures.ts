@@ -78,4 +78,5 @@ export function decisiveObservation({ record, responses }: RunView, judged: Judg
 
 /** Whether a spec failed because the node did not pass its tools on to the provider. */
 export const lostItsTools = (view: RunView, testCase: JudgedCase): boolean =>
-  specFailureOf(view, testCase)?.assertion?.kind === 'toolCall' && droppedPartOf(view, [testCase]) === 'tools';
+  ['toolCall', 'answerableCalls'].includes(specFailureOf(view, testCase)?.assertion?.kind ?? '') &&
+  droppedPartOf(view, [testCase]) === 'tools';

@@ -41,6 +41,21 @@ test('keeps toolCall: false, answeredBy, literal braces and captures by pattern'
   expect(meaningOf(await load(specs.map((spec) => writtenSpec(spec))))).toEqual(meaningOf(specs));
 });
 
+test('keeps a conversation, with what its turns take over and what they change', async () => {
+  const tools = [{ type: 'function', function: { name: 'get_order' } }];
+  const steps = [
+    { chat: { model: 'rotation/quick', prompt: 'Where?', tools, tool_choice: 'required', stream: true }, headers: { 'x-app': 'shop' } },
+    { request: 'GET /health', capture: { state: 'status' } },
+    { chat: { toolResults: { get_order: { state: '{{state}}' } }, tool_choice: 'required' } },
+    { chat: { toolResults: { get_order: 'ok' }, reply: 'When?', model: 'rotation/other', stream: false } },
+    { chat: { reply: 'Thanks.' }, expect: { toolCall: false } },
+  ];
+  const specs = await load([{ name: 'order', as: 'nobody', steps }]);
+  const written = specs.map((spec) => writtenSpec(spec));
+  expect(JSON.stringify(written)).not.toMatch(/_reply|resultOf/);
+  expect(meaningOf(await load(written))).toEqual(meaningOf(specs));
+});
+
 const PIECES = [
   ...'\uFFFD\uFEFF\u0000\u001b\u0085\u00a0\u2028\n\r\t “”‘’–—\'"`\\#&*!|>%@$:,-[]é明😀',
   ...[

@@ -1,6 +1,7 @@
-import { omit, pick } from 'es-toolkit';
+import { isEqual, omit, pick, pickBy } from 'es-toolkit';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { type Assertion, type ExpectedCall, requiredCalls, type Spec, type Step } from '../../team-files/cluster-file/spec-calls.js';
+import { capturesReply, turnKeysOf } from '../../team-files/cluster-file/turns.js';
 import type { WrittenSpec } from '../../topology/spec.js';
 
 type Body = NonNullable<Extract<Step['action'], { kind: 'request' }>['body']>;
@@ -13,18 +14,29 @@ function writtenBody(body: Body): WrittenSpec {
 }
 
 /** A logged request may have fields of these names. Nodes drop them, and in a spec file they mean something else. */
-const OWN_CHAT_KEYS = ['file', 'prompt'];
+const OWN_CHAT_KEYS = ['file', 'prompt', 'toolResults', 'reply'];
 
-function writtenAction({ action, effect }: Step): WrittenSpec {
+type Chat = Extract<Step['action'], { kind: 'chat' }>;
+
+/** Returns the chat of a later turn, with only the fields that it does not take from the chat before. */
+function writtenTurn({ model, fields }: Chat, earlier: Chat | undefined): WrittenSpec | undefined {
+  const keys = turnKeysOf([fields['messages']].flat());
+  if (keys === undefined || earlier === undefined) return undefined;
+  const own = pickBy(omit(fields, ['messages']), (value, key) => key === 'tool_choice' || !isEqual(value, earlier.fields[key]));
+  return omitUndefined({ model: model === earlier.model ? undefined : model, ...own, ...keys });
+}
+
+function writtenAction({ action, effect }: Step, earlier: Chat | undefined): WrittenSpec {
   switch (action.kind) {
     case 'chat': {
       const { path, headers = {} } = action;
       // A curl command needs its content type, but it cannot hold every header that a step can, such as one with a variable.
       const ofCurl = path === undefined ? [] : ['content-type'];
       const ofStep = omit(headers, ofCurl);
+      const turn = writtenTurn(action, earlier);
       return {
-        chat: { model: action.model, ...omit(action.fields, OWN_CHAT_KEYS) },
-        curl: path && { path, headers: pick(headers, ofCurl), model: action.isModelLogged && action.modelInBody },
+        chat: turn ?? { model: action.model, ...omit(action.fields, OWN_CHAT_KEYS) },
+        curl: turn ? undefined : path && { path, headers: pick(headers, ofCurl), model: action.isModelLogged && action.modelInBody },
         headers: Object.keys(ofStep).length === 0 ? undefined : ofStep,
         cache: action.allowsCache && 'allow',
         forceStream: action.forceStream,
@@ -51,7 +63,10 @@ function writtenCalls(all: readonly Assertion[]): unknown {
 }
 
 /** Returns the key under `expect` and its value. Assertions that share a key are collected from `all`. */
-function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): readonly [string, unknown] {
+function writtenAssertion(
+  assertion: Exclude<Assertion, { kind: 'answerableCalls' }>,
+  all: readonly Assertion[],
+): readonly [string, unknown] {
   switch (assertion.kind) {
     case 'status':
       return ['status', assertion.accepted];
@@ -88,22 +103,30 @@ function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): read
   }
 }
 
-function writtenStep(step: Step, failed: readonly Assertion[]): WrittenSpec {
+function writtenStep(step: Step, failed: readonly Assertion[], before: readonly Step[] = []): WrittenSpec {
   // A file's defaults can give a step two assertions for one key. The later one is written, so the failed one comes last.
-  const assertions = step.expect.toSorted((left, right) => Number(failed.includes(left)) - Number(failed.includes(right)));
-  const captures = step.captures.map(({ name, from, isSecret }) => [
-    name,
-    omitUndefined({
-      json: from.kind === 'json' ? from.expression : undefined,
-      header: from.kind === 'header' ? from.name : undefined,
-      matches: from.pattern,
-      secret: isSecret,
-    }),
-  ]);
+  const assertions = step.expect
+    .filter((one) => one.kind !== 'answerableCalls')
+    .toSorted((left, right) => Number(failed.includes(left)) - Number(failed.includes(right)));
+  // The loader derives the capture of a reply from the next turn, as it does `answerableCalls`.
+  const captures = step.captures
+    .filter((capture) => !capturesReply(capture))
+    .map(({ name, from, isSecret }) => [
+      name,
+      omitUndefined({
+        json: from.kind === 'json' ? from.expression : undefined,
+        header: from.kind === 'header' ? from.name : undefined,
+        matches: from.pattern,
+        secret: isSecret,
+      }),
+    ]);
   return omitUndefined({
     as: step.as,
     on: step.on === 'same' ? undefined : step.on,
-    ...writtenAction(step),
+    ...writtenAction(
+      step,
+      before.map(({ action }) => action).findLast((action) => action.kind === 'chat'),
+    ),
     expect: assertions.length === 0 ? undefined : Object.fromEntries(assertions.map((one) => writtenAssertion(one, assertions))),
     capture: captures.length === 0 ? undefined : Object.fromEntries(captures),
     within: step.withinMs === undefined ? undefined : `${step.withinMs}ms`,
@@ -123,7 +146,7 @@ export function writtenSpec(spec: Spec, failed: readonly Assertion[] = []): Writ
     passes: passes && `${passes.needed} of ${passes.attempts}`,
     mayFreezeConfig,
     mayForwardToken,
-    steps: steps.map((step) => writtenStep(step, failed)),
+    steps: steps.map((step, index) => writtenStep(step, failed, steps.slice(0, index))),
     cleanup: cleanup.length === 0 ? undefined : cleanup.map((step) => writtenStep(step, failed)),
   });
 }

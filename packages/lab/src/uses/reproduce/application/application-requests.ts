@@ -122,19 +122,21 @@ function chatKindOf({ chat, body }: HttpRequest): ExpectedResponse['chat'] {
 }
 
 /** A test may have failed on a chat that went directly to a member, with another token. An application calls the spec's route. */
-function chatThroughRoute({ record }: RunView, spec: Spec, { test }: JudgedCase): HttpRequest | undefined {
-  const [call] = modelCallsInSpecs([spec]);
+function chatThroughRoute({ record }: RunView, spec: Spec, judged: JudgedCase, direct: HttpRequest): HttpRequest | undefined {
+  const step = lastStepOf(spec, judged, direct);
+  const call = modelCallsInSpecs([spec]).find(({ expect }) => expect === step?.expect);
   if (call === undefined) return undefined;
   const chats = record.observations.flatMap((observation) => {
     const { question: request } = observation;
     if (request.kind !== 'http' || request.step === undefined || request.step.markedChat !== undefined) return [];
-    const { model, text } = readCompletion(request.body);
+    const { model, text, turn } = readCompletion(request.body);
     const isOfRoute = (parseModel(request.chat?.declared?.route ?? model)?.id ?? model) === parseModel(call.model)?.id;
-    const isOfSpec = isOfRoute && request.testsMember !== true && text.includes(promptOf(call.messages));
+    const isOfSpec =
+      isOfRoute && request.testsMember !== true && turn === readCompletion(direct.body).turn && text.includes(promptOf(call.messages));
     return isOfSpec ? { request, status: httpResponseOf(observation)?.status } : [];
   });
   // Two specs may share a prompt and a route, and the runner tries several names for a model.
-  const callId = `spec ${spec.name} as ${spec.steps[0]?.as ?? test.identity}`;
+  const callId = `spec ${spec.name} as ${spec.steps[0]?.as ?? judged.test.identity}`;
   return sortBy(chats, [({ request }) => Number(request.chat?.declared?.call !== callId), ({ status }) => Number(status !== 200)])[0]
     ?.request;
 }
@@ -149,9 +151,7 @@ function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], uses
   const isFirstStep = observationOf(judged)?.question.step?.isFollowUp !== true;
   const observation = observationOf(hasFailed(judged) || !isFirstStep ? judged : (passed ?? judged));
   const decisive = observation?.question;
-  // Only a spec of one step goes directly to members.
-  const mayBeDirect = spec.steps.length === 1 && decisive?.kind === 'http' && decisive.testsMember;
-  const recorded = mayBeDirect ? chatThroughRoute(view, spec, judged) : decisive;
+  const recorded = decisive?.kind === 'http' && decisive.testsMember ? chatThroughRoute(view, spec, judged, decisive) : decisive;
   const failed = tests.flatMap((one) => specFailureOf(view, one)?.assertion ?? []);
   // A dashboard's session needs a login first.
   if (observation === undefined || recorded?.kind !== 'http' || recorded.jar !== undefined) return undefined;
