@@ -11,6 +11,7 @@ import { differencesFor } from '../differences/run-differences.js';
 import { renderFinding } from '../finding-text.js';
 import { markdownText } from '../markdown-text.js';
 import { repeatCommand } from '../repeat.js';
+import { conversationOf } from '../specs/conversation.js';
 import { reasonOf } from '../specs/short-form-mismatch.js';
 import { specDataOf, specOf } from '../specs/spec-cases.js';
 import { caseFailure, failureText } from '../specs/spec-failures.js';
@@ -128,6 +129,13 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[], dif
   ].join('\n\n');
 }
 
+function turnSteps(judged: JudgedCase, view: RunView): readonly AllureStep[] {
+  return (conversationOf(judged, view)?.turns ?? []).map(({ lines, status }, index) => ({
+    name: `turn ${index + 1}: ${lines.map(([speaker, text]) => `[${speaker}] ${text}`).join(' ')}`,
+    status: status === 'not-applicable' ? 'skipped' : ALLURE_STATUS[status],
+  }));
+}
+
 function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
   const failure = caseFailure(judged, view);
   const specLabels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
@@ -145,6 +153,7 @@ function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view
       { name: 'file', value: failure?.file ?? spec.file },
       { name: 'line', value: String((failure?.at ?? spec.at).line) },
     ],
+    steps: [...turnSteps(judged, view), ...baseResult.steps],
     stop: latencyMs === undefined ? baseResult.stop : baseResult.start + Math.round(latencyMs),
   };
 }

@@ -4,6 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import type { Document } from '../document.js';
 import { columnOf, type GridMark, markOf, SHARED_COLUMNS, suspectColumnsOf } from '../grid-data.js';
+import { type Conversation, conversationOf } from '../specs/conversation.js';
 import { casesBySpec } from '../specs/spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
 import {
@@ -56,6 +57,25 @@ function specGrid(view: RunView, rows: readonly SpecRow[], suspects: readonly st
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by spec and node">${table}</div>`;
 }
 
+function conversationList({ model, turns }: Conversation): Markup {
+  const items = turns.map(
+    ({ lines, status }, index) =>
+      html`<li><p class="${status}">${MARKS[status]} turn ${index + 1}${status === 'pass' ? '' : ` ${STATUS_WORDS[status]}`}</p><dl>${lines.map(([speaker, text]) => html`<dt>${speaker}</dt><dd>${text}</dd>`)}</dl></li>`,
+  );
+  return html`<p class="dim">with ${model}</p><ol class="turns">${items}</ol>`;
+}
+
+/** Shows one passed test of each conversation. A failed one is shown with its failure. */
+function passedConversations(view: RunView): readonly Markup[] {
+  return casesBySpec(view).flatMap(({ spec, cases }) => {
+    const first = cases.find(({ result }) => result.status === 'pass');
+    const conversation = first && conversationOf(first, view);
+    if (first === undefined || conversation === undefined) return [];
+    const summary = html`<summary><span class="pass">${MARKS.pass}</span> <strong>${spec.name}</strong> ${targetText(first.test)}</summary>`;
+    return html`<details>${summary}<dl><dt>conversation</dt><dd>${conversationList(conversation)}</dd></dl></details>`;
+  });
+}
+
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
   const { status } = failure.first.result;
@@ -63,7 +83,9 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
   const repeat = command === undefined ? EMPTY_MARKUP : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
   const summary = html`<summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary>`;
   const fieldRows = fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`);
-  return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${repeat}</dl></details>`;
+  const conversation = conversationOf(failure.first, view);
+  const turns = conversation === undefined ? EMPTY_MARKUP : html`<dt>conversation</dt><dd>${conversationList(conversation)}</dd>`;
+  return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${turns}${repeat}</dl></details>`;
 }
 
 export function specsSection(view: RunView, document: Document, all: boolean): Markup {
@@ -79,5 +101,5 @@ export function specsSection(view: RunView, document: Document, all: boolean): M
   const hiddenFailuresText = hiddenFailureCount === 0 ? '' : `… and ${plural(hiddenFailureCount, 'more spec failure')}`;
   return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}${specGrid(view, rows, suspectColumnsOf(view, document))}${note(hiddenRowsNote)}
 ${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
-${note(hiddenFailuresText)}`;
+${note(hiddenFailuresText)}${passedConversations(view).slice(0, all ? undefined : MAX_FAILURES)}`;
 }
