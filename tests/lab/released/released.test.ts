@@ -5,6 +5,7 @@ const SUITES = {
   'the four symptoms': () => import('../../symptoms/symptoms.test.js'),
   // The nightly run has the other contract suites, on every release.
   contract: () => import('../../contract/verify.test.js'),
+  agent: () => import('./agent.suite.js'),
   'config-markers': () => import('./config-markers.suite.js'),
   'in-containers': () => import('./in-containers.suite.js'),
   'own-python': () => import('./own-python.suite.js'),
