@@ -34,13 +34,27 @@ const waiver = (finding: string, provider: string) => ({
 });
 
 describe('which nodes give a member the chat of a spec', () => {
-  test.each<[string, { quick: boolean }, readonly number[]]>([
-    ['a quick run', { quick: true }, [3, 1, 1]],
-    ['a run without --quick', { quick: false }, [3, 3, 3]],
-  ])('in %s', async (_, options, counts) => {
-    const outcome = await gate(IN_TURN, 3, [], { options });
-    for (const member of Object.keys(IN_TURN))
+  test.each<[string, Rotation, Scenario['options'], readonly number[]]>([
+    ['members that take turns, in a quick run', IN_TURN, { quick: true }, [3, 3, 3]],
+    ['members that take turns, in Vitest', IN_TURN, { quick: false, sharesMembers: true }, [3, 3, 3]],
+    ['members that take turns, in a full run', IN_TURN, { quick: false }, [3, 3, 3]],
+    ['an only first choice, in a quick run', WITH_SPARE, { quick: true }, [3, 1, 1]],
+    ['an only first choice, in a full run', WITH_SPARE, { quick: false }, [3, 3, 3]],
+  ])('%s', async (_, shop, options, counts) => {
+    const outcome = await gate(shop, 3, [], { ...(options && { options }) });
+    for (const member of shop === IN_TURN ? Object.keys(shop) : ['oak/a'])
       expect([1, 2, 3].map((nth) => nodesOf(outcome, member, `Case ${nth}.`).length)).toEqual(counts);
+  });
+
+  test.each<[string, Rotation, readonly Behaviour[], Partial<Scenario>]>([
+    ['takes turns', IN_TURN, [], {}],
+    ['no token lists', IN_TURN, [], { file: ONLY_USER, specs: specsOn(SHOP, 3, { as: 'admin' }) }],
+    ['takes turns in streams', IN_TURN, [], { specs: specsOn(SHOP, 3, {}, { stream: true }) }],
+    ['is one of two spares that serve', { ...WITH_SPARE, 'fir/c': 5 }, [forCase(3, 'oak', 400)], {}],
+  ])('a quick run fails if a member that %s is wrong for the last spec, through any one node', async (_, shop, others, more) => {
+    const member = 'fir/c' in shop ? 'fir' : 'elm';
+    for (const node of ['n1', 'n2', 'n3'])
+      expect((await gate(shop, 3, [...others, { ...forCase(3, member, 'wrong'), nodes: [node] }], more)).exitCode, node).toBe(1);
   });
 
   test('the next spec leads if the first fails, so that a warning hides no wrong member on one node', async () => {
@@ -61,6 +75,29 @@ describe('which nodes give a member the chat of a spec', () => {
   test('without a global token, repeats reach the third of three members with equal model names', async () => {
     const more = { nodes: 1, file: ONLY_USER, specs: specsOn(SHOP, 2, { as: 'admin' }) };
     expect((await gate({ 'oak/a': 1, 'elm/a': 1, 'fir/a': 1 }, 0, [forCase(2, 'fir', 'wrong')], more)).exitCode).toBe(1);
+  });
+});
+
+describe('a member that fails its control chat on every node', () => {
+  const isWrong: Behaviour = { member: 'elm', gives: 'wrong', ifPromptHas: QUESTION };
+
+  test.each([429, 500, 503, 529])('is tested through the route after an outage with %i', async (gives) => {
+    for (const nodes of [1, 3]) {
+      const outage = { member: 'elm', gives, forMs: 4000 };
+      const outcome = await gate(IN_TURN, 2, [outage, isWrong], { nodes, chatMs: 3000 });
+      expect(outcome.exitCode, `${nodes} nodes`).not.toBe(0);
+    }
+  });
+
+  test.each([429, 500, 401])('leaves the gate green with a warning if it returns %i for good', async (gives) => {
+    const outcome = await gate(IN_TURN, 2, [{ member: 'elm', gives }]);
+    expect([outcome.exitCode, suspectsOf(outcome)]).toEqual([0, ['elm']]);
+  });
+
+  test('gets no repeat through the route after 401', async () => {
+    const { record } = await gate(IN_TURN, 2, [{ member: 'elm', gives: 401 }]);
+    const ofMembers = record.observations.flatMap(({ question }) => (question.kind === 'http' && question.testsMember ? question : []));
+    expect(ofMembers.filter(({ chat }) => chat?.kind === 'rotation')).toEqual([]);
   });
 });
 
@@ -201,7 +238,7 @@ describe("a provider's model listing", () => {
 });
 
 test('the direct chats of twelve specs with a spare add less than half of their time', async () => {
-  const { seconds, gateChats } = await gate(WITH_SPARE, 12);
+  const { seconds, gateChats } = await gate(WITH_SPARE, 12, [], { file: { limits: { chatsPerMinute: 1000 } } });
   const [controlSeconds, routeSeconds] = [2, 12];
   expect(seconds).toBeLessThan(controlSeconds + 1.5 * routeSeconds);
   const order = gateChats.filter(({ model }) => model === SHOP).toSorted((a, b) => a.sentMs - b.sentMs);

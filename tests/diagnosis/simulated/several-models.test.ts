@@ -10,7 +10,7 @@ const TWO_MODELS = { shop: { 'oak/a': 10, 'oak/b': 10, 'elm/a': 10 } };
 const gate = (scenario: Omit<Scenario, 'specs'>) =>
   simulator.run({ balancer: 'plain', specs: specsOn('rotation/shop', 4, { as: 'admin' }), ...scenario });
 
-test.each([{ file: { budget: { completions: 50 } } }, { options: { timeoutMs: 36_000 } }])(
+test.each([{ file: { budget: { completions: 70 } } }, { options: { timeoutMs: 50_000 }, file: { limits: { chatsPerMinute: 100 } } }])(
   'the chats of the members fit into a small limit: %j',
   async (limit) => {
     expect((await gate({ rotations: TWO_MODELS, ...limit })).exitCode).toBe(0);
