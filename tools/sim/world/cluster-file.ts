@@ -8,8 +8,13 @@ import { GLOBAL_TOKEN, REDIS_PREFIXES } from './nodes.js';
 import { ADMIN_TOKEN, USER_TOKEN } from './stores.js';
 import { BALANCER_PORT } from './world.js';
 
-const SPECS = [
-  { name: 'the rotation answers', as: 'ops', chat: { model: 'rotation:chat', prompt: 'Say hello.' } },
+const specsWith = (maxLatencyMs: number | undefined) => [
+  {
+    name: 'the rotation answers',
+    as: 'ops',
+    chat: { model: 'rotation:chat', prompt: 'Say hello.' },
+    ...(maxLatencyMs && { expect: { maxLatencyMs } }),
+  },
   { name: 'beta streams', as: 'ops', chat: { model: 'beta/chat-model', prompt: 'Say hello.', stream: true } },
   { name: 'alice lists her providers', as: 'alice', request: 'GET /api/u/alice/providers', mayFreezeConfig: true },
   { name: 'nodes list the same models', as: 'ops', request: 'GET /api/v1/models', expect: { sameOnAllNodes: 'sort(data[].id)' } },
@@ -34,7 +39,7 @@ export const loadClusterText = memoize((text: string): Promise<Cluster> => {
 });
 
 /** Returns the cluster file as a team would write it, with the default time-outs. */
-export function clusterOf({ nodes, balancer, stores, specs, limitMs, perNode }: Shape): Promise<Cluster> {
+export function clusterOf({ nodes, balancer, stores, specs, limitMs, specLimitMs, perNode }: Shape): Promise<Cluster> {
   const expect = limitMs === undefined ? {} : { expect: { maxLatencyMs: limitMs } };
   const file = {
     nodes: Array.from({ length: nodes }, (_, index) => ({ id: `n${index + 1}`, url: urlOf(index + 1) })),
@@ -49,7 +54,7 @@ export function clusterOf({ nodes, balancer, stores, specs, limitMs, perNode }: 
     ...(balancer && { entry: { url: urlOf(0), upstreamHeader: 'x-upstream' } }),
     ...(stores && { mysql: { url: variable('MYSQL') }, redis: { url: variable('REDIS'), ...REDIS_PREFIXES } }),
     ...(perNode && { limits: { perNode } }),
-    ...(specs && { specs: SPECS }),
+    ...(specs && { specs: specsWith(specLimitMs) }),
   };
   return loadClusterText(JSON.stringify(file));
 }

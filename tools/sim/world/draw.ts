@@ -19,6 +19,8 @@ export interface Shape {
   readonly specs: boolean;
   /** The latency limit of the routes. Healthy chats keep it, unless they queue behind each other. */
   readonly limitMs: number | undefined;
+  /** The same limit for the spec that calls the rotation. */
+  readonly specLimitMs?: number;
   /** How long the machine of the gate freezes, about every 10 s. */
   readonly freezeMs: number;
   readonly quick: boolean;
@@ -72,6 +74,8 @@ export function randomOf(seed: number, stream: number): Random {
   return random;
 }
 
+const MANY_NODES = 8;
+
 export function drawShape(seed: number): Shape {
   const pick = pickerOf(randomOf(seed >> 1, 0));
   const chatMs = pick(50, 300, 1000, 2000, 4000, 8000, 12_000);
@@ -80,7 +84,7 @@ export function drawShape(seed: number): Shape {
   const listingMs = pick(50, 50, 1000, 3000, 6000);
   // An autoselect calls a model twice.
   const limitMs = 3 * chatMs + 1000 + (appShare === 0 ? 0 : 6 * appMs + listingMs);
-  return {
+  const shape: Shape = {
     nodes: pick(2, 3, 3, 3, 4),
     chatMs,
     blocks: pick(true, true, true, false),
@@ -98,6 +102,9 @@ export function drawShape(seed: number): Shape {
     perNode: pick<number | undefined>(undefined, undefined, undefined, undefined, undefined, undefined, 8),
     firstMember: pick<Dialect>('plain', 'rejects-max-tokens', 'rejects-low-limit', 'rejects-streams'),
   };
+  // Only so many nodes make a queue at a model that outlasts a time-out. This is drawn last, so that the other seeds keep their meaning.
+  const mayQueueLong = shape.serialModels && chatMs >= 8000 && appShare === 0 && shape.limitMs === undefined;
+  return mayQueueLong && pick(false, false, false, true) ? { ...shape, nodes: MANY_NODES, specLimitMs: limitMs } : shape;
 }
 
 export function drawFault(seed: number, shape: Shape): Fault {
