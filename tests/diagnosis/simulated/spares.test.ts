@@ -146,6 +146,7 @@ describe.each<[string, Partial<Scenario>, Partial<Scenario>]>([
     const isResolvedBy = async (later: Partial<Scenario>) => areTestedAgain(needed, passedTests(await assessed(later)));
     expect(await isResolvedBy({ options: { allow: [] } })).toBe(false);
     expect(await isResolvedBy({ behaviours: [{ member: 'oak', gives: 500 }] })).toBe(false);
+    expect(await isResolvedBy({ rotations: CAPPED })).toBe(false);
     expect(await isResolvedBy({})).toBe(true);
   });
 });

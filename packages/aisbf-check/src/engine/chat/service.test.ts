@@ -12,7 +12,7 @@ const { ctx } = diagnosed(stored('spare-serves-on-one-node')).view;
 
 interface Reply {
   readonly model: string;
-  readonly provider?: string;
+  readonly id?: string;
 }
 
 function chat(called: string, reply: Reply): Exchange {
@@ -33,6 +33,9 @@ function chat(called: string, reply: Reply): Exchange {
   return exchangeOf(request, { question: request, outcome, attempt: 1, round: 1, at: '', atMs: 0, durationMs: 1 });
 }
 
+/** A node writes such a completion for a provider of the type `ollama`. */
+const namedBy = (provider: string, model: string): Reply => ({ id: `ollama-${model}-1767225600`, model: `${provider}/${model}` });
+
 const ranked = (provider: string, model: string, tier: number): RankedMember => ({ provider, model, path: [{ index: tier, tier }] });
 
 // The rotation prefers oak. The third column is what oak returns to a direct chat.
@@ -42,8 +45,8 @@ test.each<[string, string, Reply, string, Reply, readonly string[], readonly str
   ['the name of the spare is longer', 'big', { model: 'big' }, 'big-mini', { model: 'big-mini-2026' }, ['elm/big-mini'], ['oak/big']],
   ['the first choice is an alias', 'latest', { model: 'big-2026' }, 'big', { model: 'big-2026' }, ['oak/latest', 'elm/big'], []],
   ['the names are equal', 'big', { model: 'big' }, 'big', { model: 'big' }, ['oak/big', 'elm/big'], []],
-  ['the first choice would name itself', 'big', { model: 'big', provider: 'oak' }, 'big', { model: 'big' }, ['elm/big'], ['oak/big']],
-  ['the spare names itself', 'big', { model: 'big' }, 'big', { model: 'other', provider: 'elm' }, ['elm/big'], ['oak/big']],
+  ['the first choice would name itself', 'big', namedBy('oak', 'big'), 'big', { model: 'big' }, ['elm/big'], ['oak/big']],
+  ['the spare names itself', 'big', { model: 'big' }, 'big', namedBy('elm', 'other'), ['elm/big'], ['oak/big']],
   ['no member has that model', 'big', { model: 'big' }, 'small', { model: 'other' }, [], []],
 ])('reads who has replied if %s', (_, first, direct, spare, reply, responders, passedOver) => {
   const members = [ranked('oak', first, 0), ranked('elm', spare, 1)];
