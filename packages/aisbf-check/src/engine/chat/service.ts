@@ -65,8 +65,10 @@ export function serviceOf(
 ): Service {
   const completed = directChats.filter(({ reading }) => reading.meaning.code === 'completed');
   const responders = fittingMembers(ctx, choices.flat(), completed, chat);
+  // An option of an autoselect whose members are not listed may prefer the responder.
+  const tried = choices.some(({ length }) => length === 0) ? [] : membersBefore(choices, responders);
   // A chat cannot reach a provider that the team has switched off.
-  const passedOver = membersBefore(choices, responders).filter(({ provider }) => chat.request.chat?.providers?.includes(provider));
+  const passedOver = tried.filter(({ provider }) => chat.request.chat?.providers?.includes(provider));
   return { responders: uniqBy(responders, memberName), passedOver: uniqBy(passedOver, memberName) };
 }
 
