@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command, Option } from 'commander';
 import { range, sum } from 'es-toolkit';
+import { DEFAULT_CHATS_PER_MINUTE } from '../../packages/aisbf-check/src/cluster-file/chats-per-minute.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { QUESTION, RIGHT_REPLY, specsOn } from '../sim/harm/scenario.js';
@@ -14,7 +15,7 @@ const ROUTE = 'rotation/shop';
 interface Options {
   readonly specs: readonly string[];
   readonly ms: number;
-  readonly chatsPerMinute?: number;
+  readonly chatsPerMinute: number;
   readonly nodeKind: 'fake' | 'real';
   readonly entry: readonly Entry[];
   readonly checkout: readonly string[];
@@ -45,7 +46,7 @@ async function sendPlainly(lab: Lab, url: string, { chat }: Setup, specs: number
   }
 }
 
-function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, specs: number, chatsPerMinute?: number): object {
+function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, specs: number, chatsPerMinute: number): object {
   const admin = { username: 'admin', role: 'admin', token: `\${ADMIN}` };
   return {
     nodes: lab.nodes.map(({ url }) => url),
@@ -53,7 +54,7 @@ function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, s
     identities: hasGlobalToken === false ? [admin] : [{ id: 'ops', kind: 'global', token: `\${OPS}` }, admin],
     specs: specsOn(ROUTE, specs, { as: 'admin' }, chat),
     require: ['specs'],
-    limits: { chatsPerMinute },
+    ...(chatsPerMinute > 0 && { limits: { chatsPerMinute } }),
   };
 }
 
@@ -87,7 +88,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     .addArgument(new Argument('[setups...]', 'all by default').choices(Object.keys(SETUPS)))
     .option('--specs <n...>', 'chat specs', ['20'])
     .option('--ms <n>', 'how long a provider takes', Number, 1000)
-    .option('--chats-per-minute <n>', 'the pace in the cluster file, instead of the default', Number)
+    .option('--chats-per-minute <n>', 'the pace in the cluster file, or 0 for none', Number, DEFAULT_CHATS_PER_MINUTE)
     .addOption(new Option('--node-kind <kind>', 'the kind of the three nodes').choices(['fake', 'real']).default('fake'))
     .addOption(new Option('--entry <name...>', 'what runs the specs').choices(Object.keys(ENTRIES)).default(['gate']))
     .option('--checkout <folder...>', 'the built checkouts that are measured', [root])

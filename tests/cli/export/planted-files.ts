@@ -21,6 +21,11 @@ specs:
   - { name: §cached, chat: { model: rotation/coding-quick, prompt: §question }, expect: { content: { contains: hello from } } }
   - { name: "§ {{§each}}", each: { §each: [§] }, chat: { model: beta/chat-model, prompt: { file: §prompt.txt }, §: § } }
   - { name: §, chat: { file: §ticket.curl } }
+  - name: §
+    steps:
+      - { chat: { model: beta/chat-model, prompt: §, tools: [{ type: function, function: { name: §tool } }], tool_choice: required }, headers: { x-§: § } }
+      - chat: { toolResults: { §tool: § }, reply: § }
+      - chat: { reply: { file: §prompt.txt } }
   - { name: §, chat: { file: §stream.curl } }
   - { name: §, chat: { model: beta/chat-model, messages: { file: §logged.json }, tools: { file: §logged.json } } }
   - { name: §, request: "POST /api/v1/chat/completions?§=§", json: { model: rotation/coding-quick, messages: [{ role: user, content: § }] } }

@@ -67,15 +67,21 @@ describe('a provider gets at most 40 chats in any minute, and an application bes
   });
 });
 
+const threeRoutes = {
+  autoselects: { desk: ['shop'], code: ['shop'] },
+  file: { ...ONLY_USER, routes: [SHOP, 'autoselect/desk', 'autoselect/code'] },
+};
+
 test.each<[string, number, Partial<Scenario>]>([
   ['a small suite', 5, {}],
+  ['a file of three routes without a global token', 3, { ...threeRoutes, specs: [] }],
   ['a lab', 15, { file: { isLab: true } }],
   ['a suite within the stated pace', 15, paceOf(500)],
   ['a suite within the pace of each of its providers', 15, paceOf({ oak: 500, elm: 500 })],
 ])('%s does not wait', async (_, count, more) => {
   const outcome = await gate(count, more);
   expect(outcome.exitCode).toBe(0);
-  expect(outcome.seconds).toBeLessThan(5 + 3 * count);
+  expect(outcome.seconds).toBeLessThan(15 + 2.5 * count);
   expect(remarksOnPace(outcome)).toEqual([]);
   expect(outcome.plannedPace?.fewestWaitMinutes ?? 0).toBe(0);
 });

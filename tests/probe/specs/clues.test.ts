@@ -86,7 +86,7 @@ test('an answer of the second member shows a failover, if no direct chat shows t
 test.each([
   ['Provider alpha did not serve a request with tools', UNAVAILABLE, TOOLS, 1, READ_LOG],
   ['Provider alpha did not serve a request with tools', IN_COOLDOWN, TOOLS, 1, READ_LOG],
-  ['n[0-9] refuses to call provider alpha', UNAVAILABLE, '', 1, READ_LOG],
+  ['Every node refuses to call provider alpha', UNAVAILABLE, '', 1, READ_LOG],
   ['Provider alpha has reached its usage limit', "Provider 'alpha' is disabled by a usage limit for 9s", TOOLS, 1, /^Raise the quota/],
   // The route prefers beta here, so the spec never reached alpha.
   ['Every node refuses to call provider alpha', UNAVAILABLE, TOOLS, 20, /^Open the providers page/],

@@ -32,9 +32,10 @@ test.each(FORMS)('a healthy %s is called after its members, and on every node', 
   expect(await runWith({}, options)).toMatchObject({ exitCode: 0, findings: [], routeCalls: 3 });
 });
 
-test.each(FORMS)('a %s with a dead spare passes on every node, and a warning names the spare', async (_, options) => {
+test.each(FORMS)('a %s with a dead member passes on every node, and a warning names the member', async (form, options) => {
   const findings = [{ severity: 'warning', suspects: ['beta'] }];
-  expect(await runWith({ 'beta/m': DOWN }, options)).toMatchObject({ exitCode: 0, findings, routeCalls: 3 });
+  // A spec is repeated for both turns, because the error may have passed.
+  expect(await runWith({ 'beta/m': DOWN }, options)).toMatchObject({ exitCode: 0, findings, routeCalls: form === 'spec' ? 9 : 3 });
 });
 
 test.each(FORMS)('a %s whose first member is in cooldown passes on every node, with a warning', async (_, options) => {

@@ -42,7 +42,8 @@ async function startNode(node: string, respond: Respond, received: Received[]) {
     const request = { node, method, url, headers, body: await buffer(incoming) };
     received.push(request);
     const { status = 200, json, text = JSON.stringify(json ?? {}), ...reply } = await respond(request);
-    response.writeHead(status, { 'content-type': 'application/json', ...reply.headers }).end(text);
+    // With the second header, a run keeps a pace only if its cluster file states one.
+    response.writeHead(status, { 'content-type': 'application/json', 'x-simulated-providers': 'lab', ...reply.headers }).end(text);
   });
   onTestFinished(() => Promise.resolve(server[Symbol.asyncDispose]()));
   return server;

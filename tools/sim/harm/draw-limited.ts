@@ -10,6 +10,13 @@ const SPARE_CALLS = 45;
 /** The application sends this many requests in any minute. */
 const APPLICATION_CALLS = 5;
 
+/** Without a global token, a run sends a stream only if its spec insists. */
+const asUser = (spec: object): object => ({
+  ...spec,
+  as: 'admin',
+  ...(JSON.stringify(spec).includes('"stream":true') && { forceStream: true }),
+});
+
 /** Draws the cluster of a seed without its faults. Each provider has a rate limit, of which the one application leaves `SPARE_CALLS`. */
 export function drawLimitedScenario(seed: number): Scenario {
   const pick = pickerOf(randomOf(seed, 9));
@@ -24,6 +31,6 @@ export function drawLimitedScenario(seed: number): Scenario {
       { model: broken.autoselects ? 'autoselect/desk' : 'rotation/shop', everyMs: 60_000 / APPLICATION_CALLS, isSteady: true },
     ],
     options: pick({ quick: true }, { quick: true }, { quick: false }, { quick: false, sharesMembers: true }),
-    ...(!hasGlobalToken && { file: ONLY_USER, specs: broken.specs.map((spec) => ({ ...spec, as: 'admin' })) }),
+    ...(!hasGlobalToken && { file: ONLY_USER, specs: broken.specs.map(asUser) }),
   };
 }
