@@ -19,7 +19,7 @@ export interface Shape {
   readonly specs: boolean;
   /** The latency limit of the routes. Healthy chats keep it, unless they queue behind each other. */
   readonly limitMs: number | undefined;
-  /** The same limit for the spec that calls the rotation. */
+  /** The latency limit of the spec that calls the rotation. */
   readonly specLimitMs?: number;
   /** How long the machine of the gate freezes, about every 10 s. */
   readonly freezeMs: number;

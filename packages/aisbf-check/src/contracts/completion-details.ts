@@ -91,7 +91,7 @@ export function completionDetails(http: HttpResponse): CompletionDetails {
 export interface MistypedField {
   /** A JMESPath expression, such as `choices[0].message.content`. */
   readonly path: string;
-  /** What the field is instead of a text, such as `a list`. */
+  /** The type that the field has instead of a text, such as `a list`. */
   readonly found: string;
 }
 
