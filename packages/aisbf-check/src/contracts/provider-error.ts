@@ -9,7 +9,7 @@ const errorObject = z.looseObject({
 });
 const bodyWithError = z.looseObject({ error: errorObject });
 
-/** Reads the error object that some providers send with status 200. A node passes it on, and has no such object of its own. */
+/** Reads the error object that some providers send with status 200, and that a node passes on. A node's own has status 424. */
 export function providerErrorIn(json: unknown): ErrorFields | undefined {
   const error = bodyWithError.safeParse(json).data?.error;
   if (error === undefined) return undefined;
