@@ -4,6 +4,7 @@ export const COMPARED_TOPICS = [
   'providers',
   'models',
   'rotations',
+  'switches',
   'autoselects',
   'disabled-providers',
   'schema',

@@ -12,6 +12,7 @@ import { globalIdentities, probedNodes, userIdentities } from '../engine/nodes.j
 import { asNobody, getRequest, toNode } from '../engine/probes/http.js';
 import { redisRequest } from '../engine/probes/redis.js';
 import { pass } from '../engine/results.js';
+import { readSwitches } from '../engine/rotation-switches.js';
 import type { ConfigurationSnapshot } from '../model/configuration-snapshot.js';
 import type { SqlRequest } from '../model/probe-request.js';
 import { type RunChecksOptions, runChecks } from './run-checks.js';
@@ -19,6 +20,7 @@ import { type RunChecksOptions, runChecks } from './run-checks.js';
 /** `readStores` sends 2 requests to Redis. `watch` starts a background monitor, and `watched` reads what the monitor found. */
 const REDIS_REQUESTS = 2;
 const ANONYMOUS_REQUESTS = 1;
+const SWITCHES_REQUESTS = 1;
 
 /** The endpoints that list a node's configuration. Those below `/api/u/USER` are left out: they make the node cache that user's configuration. */
 const LISTINGS = ['root', 'version', 'providers', 'models', 'rotations', 'autoselects'] as const;
@@ -28,6 +30,7 @@ function* readNode(ctx: CheckContext, node: string): Judging<void> {
   yield* observe(getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.version.path }));
   // The listings are read in parallel. With `attempt`, one that fails does not stop the others.
   yield* together(LISTINGS.map((listing) => attempt(nodeEndpoint(ctx, node, listing))));
+  yield* attempt(readSwitches(ctx, node));
 }
 
 const statementsOf = (ctx: CheckContext): readonly SqlRequest[] => [
@@ -56,7 +59,7 @@ const configurationCheck = defineCheck({
   cells: ({ cluster }) => [...probedNodes(cluster).map(({ id }) => ({ check: 'configuration', node: id })), { check: 'configuration' }],
   worstCase({ node }, ctx) {
     if (node === undefined) return { requests: statementsOf(ctx).length + REDIS_REQUESTS, completions: 0 };
-    return { requests: ANONYMOUS_REQUESTS + LISTINGS.length + globalIdentities(ctx.cluster).length, completions: 0 };
+    return { requests: ANONYMOUS_REQUESTS + LISTINGS.length + SWITCHES_REQUESTS + globalIdentities(ctx.cluster).length, completions: 0 };
   },
   *judge({ node }, ctx) {
     if (node === undefined) yield* readStores(ctx);

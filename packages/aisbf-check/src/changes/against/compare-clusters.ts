@@ -1,9 +1,10 @@
 import { acceptLines, differenceId } from '../../cluster-file/acceptances.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { hasSwitches } from '../../contracts/rotation-switches.js';
 import { type AcceptedDifference, COMPARED_TOPICS, type ComparedClusters, type ComparedTopic } from '../../model/configuration-snapshot.js';
 import { type ClusterLabels, type Comparison, type ConfigurationDifference, unacceptedDifferences } from './comparison.js';
 import { differencesIn, type FoundDifference } from './differences.js';
-import { whyExpected } from './expected-differences.js';
+import { releasesOf, whyExpected } from './expected-differences.js';
 import { comparisonGapsOf } from './gaps.js';
 import { storeSharing } from './shared-stores.js';
 import { TOPIC_RULES } from './topic-rules.js';
@@ -52,7 +53,10 @@ export function compareClusters(clusters: ComparedClusters, cluster: Cluster): C
   const labels = labelsOf(clusters);
   const acceptedDifferences = (cluster.acceptedDifferences ?? []).filter(({ node }) => node === undefined);
   const acceptances = new Map(acceptedDifferences.map((accepted) => [differenceId(accepted), accepted]));
-  const topics = COMPARED_TOPICS.map((topic) => compareTopic(topic, clusters, labels));
+  const obeysSwitches = [clusters.candidate, clusters.reference].flatMap(releasesOf).some(hasSwitches);
+  const topics = COMPARED_TOPICS.filter((topic) => topic !== 'switches' || obeysSwitches).map((topic) =>
+    compareTopic(topic, clusters, labels),
+  );
   const differences = topics.flatMap((topic) => topic.differences).map((found) => withStatus(found, clusters, acceptances));
   const foundIds = new Set(differences.map(differenceId));
   const fullyCompared = topics.filter(({ gaps }) => gaps.length === 0);

@@ -53,7 +53,7 @@ function variantsOf({ items, lacking }: ItemInCluster, valueIn: (item: Configura
 
 /** Summarizes all fields of an item in one value. A user who accepts a new rotation thus accepts only its current members and weights. */
 function summaryOf({ values }: ConfigurationItem): string {
-  const fields = Object.entries(values).map(([field, value]) => (value === '' ? field : `${field}=${value}`));
+  const fields = Object.entries(values).map(([field, value]) => (value === '' || field === UNNAMED ? field + value : `${field}=${value}`));
   const summary = fields.toSorted().join(', ') || PRESENT;
   return summary.length > MAX_SUMMARY_LENGTH ? `${fields.length} entries, ${digestText(summary)}` : summary;
 }

@@ -7,7 +7,7 @@ import { loopbackEndpoint } from './provider-endpoint.js';
 
 type Clusters = Pick<ComparedClusters, 'candidate' | 'reference'>;
 
-const releasesOf = ({ topics }: ConfigurationSnapshot): readonly string[] =>
+export const releasesOf = ({ topics }: ConfigurationSnapshot): readonly string[] =>
   topics.release?.items.flatMap(({ values }) => Object.values(values)) ?? [];
 
 const runsNewerRelease = (cluster: ConfigurationSnapshot, other: ConfigurationSnapshot): boolean =>

@@ -18,12 +18,13 @@ const hasResponse = ({ topics, names }: ConfigurationSnapshot): boolean =>
   [...Object.values(names), topics.models, topics.release].some((reading) => reading !== undefined);
 
 function explainUnreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }: LabelledCluster): Omit<ComparisonGap, 'topic'> {
-  const { needs, isRequired } = TOPIC_RULES[topic];
+  const { needs, isRequired, whyUnread } = TOPIC_RULES[topic];
   const wasReadInOtherCluster = other.topics[topic] !== undefined;
   // An optional topic causes a warning only if the other cluster has something to compare.
   const optionalEffect = wasReadInOtherCluster ? 'warning' : 'none';
   if (needs !== undefined && !snapshot.declares.includes(needs))
     return { reason: `the cluster file of ${label} has no ${SETTING_NAMES[needs]}`, effect: optionalEffect };
+  if (whyUnread !== undefined) return { reason: `not read in ${label}; ${whyUnread}`, effect: 'none' };
   const effect = isRequired ? 'inconclusive' : optionalEffect;
   if (isRecord) return { reason: `the record of ${label} lacks the responses`, effect };
   if (needs === 'mysql') return { reason: `could not be read from the database of ${label}`, effect };

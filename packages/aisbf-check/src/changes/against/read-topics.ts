@@ -1,9 +1,12 @@
 import { mapKeys, omit } from 'es-toolkit';
 import type { EndpointId } from '../../contracts/contract.js';
 import { responseView } from '../../contracts/http-response.js';
-import { autoselectsSchema } from '../../contracts/schemas.js';
+import { ENABLED, hasSwitches, switchStates } from '../../contracts/rotation-switches.js';
+import { autoselectsSchema, versionSchema } from '../../contracts/schemas.js';
+import { switchesOn } from '../../engine/rotation-switches.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { ComparedTopic } from '../../model/configuration-snapshot.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import { exchangesOf, listingsOf } from '../sources.js';
 import { MYSQL, namesAsValues, nodeComponent, type Sighting, type Values } from '../topic.js';
 import { allTopics } from '../topics/registry.js';
@@ -77,6 +80,23 @@ const readAutoselects: Reader = (view) =>
     ),
   );
 
+/** Only a switch that takes effect is an item, so a node of an older release has none. */
+function readSwitches(view: RunView): RawReading {
+  const { ctx, responses } = view;
+  const hasSwitchesUnasked = ({ json }: { readonly json: unknown }): boolean =>
+    predatesRevision(ctx, 13) && hasSwitches(versionSchema.parse(json).version);
+  const known = listingsOf(view, 'version')
+    .filter((listing) => !hasSwitchesUnasked(listing))
+    .map(({ component }) => ({ component, switches: switchesOn(ctx, responses, component.level) }))
+    .filter(({ switches }) => switches.kind !== 'unread');
+  const sightings = known.flatMap(({ component, switches }) =>
+    Object.entries(switches.kind === 'read' ? switchStates(switches.value) : {})
+      .filter(([, state]) => state !== ENABLED)
+      .map(([name, state]) => ({ component, name, values: singleValue(state) })),
+  );
+  return { sources: known.map(sourceIdOf), sightings };
+}
+
 function readDisabledProviders(view: RunView): RawReading {
   const listings = sightingsOf(view, 'disabled-providers');
   return { ...fromSightings(listings), sightings: listings.flatMap(itemsOfSet) };
@@ -145,6 +165,7 @@ export const TOPIC_READERS: Readonly<Record<ComparedTopic, Reader>> = {
   providers: readProviders,
   models: readModels,
   rotations: (view) => fromListing(view, 'rotations', sightingsOf(view, 'rotations')),
+  switches: readSwitches,
   autoselects: readAutoselects,
   'disabled-providers': readDisabledProviders,
   schema: readSchema,

@@ -14,6 +14,8 @@ export interface TopicRule {
   readonly needs?: ConfigurationSnapshot['declares'][number];
   /** True if a failure to read the topic makes the gate inconclusive. This applies only if the cluster file declares what the topic `needs`. */
   readonly isRequired?: true;
+  /** Set if a healthy cluster may keep the topic from a run. That is no reason for a warning. */
+  readonly whyUnread?: string;
   /** True if only some items are read, so that a missing item proves nothing. */
   readonly isPartial?: true;
 }
@@ -23,6 +25,7 @@ export const TOPIC_RULES: Readonly<Record<ComparedTopic, TopicRule>> = {
   providers: { itemNoun: 'provider', needs: 'global', isRequired: true },
   models: { itemNoun: 'the model list of provider', fieldNoun: 'model', isRequired: true },
   rotations: { itemNoun: 'rotation', fieldNoun: 'member', valueNoun: 'weight', needs: 'global', isRequired: true },
+  switches: { itemNoun: 'a switch on', needs: 'global', whyUnread: 'that needs HTTPS, and a global token that may call /mcp' },
   autoselects: { itemNoun: 'autoselect', needs: 'global', isRequired: true },
   'disabled-providers': { itemNoun: 'manually disabled provider', needs: 'mysql' },
   schema: { itemNoun: 'table', fieldNoun: 'column', needs: 'mysql', isRequired: true, isPartial: true },

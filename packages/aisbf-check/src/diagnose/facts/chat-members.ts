@@ -6,9 +6,10 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { membersBefore, type RankedMember, resolveRoute } from '../../contracts/route.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memberName } from '../../model/member-result.js';
-import { decisiveChat, modelOfChat, nodeOfChat } from './chats.js';
+import { chatsOf, decisiveChat, modelOfChat, nodeOfChat, reachableProvidersOf } from './chats.js';
 import { nodeListings } from './node-listings.js';
 import { errorTextOf } from './stated-error.js';
+import { withoutSwitchedOff } from './unread-switches.js';
 
 /**
  * Returns each rotation that a chat may use, as a list of its members. They come from the configuration that the chat's node reports,
@@ -19,7 +20,25 @@ export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readon
   if (route?.kind !== 'rotation' && route?.kind !== 'autoselect') return [];
   const node = nodeOfChat(chat);
   const relevantListings = nodeListings(view).filter((listings) => node === undefined || listings.node === node);
-  return relevantListings.flatMap((listings) => resolveRoute(listings, route).map(({ members }) => members));
+  return relevantListings.flatMap((listings) =>
+    resolveRoute(listings, route).map(({ members }) =>
+      listings.hasUnreadSwitches ? withoutSwitchedOff(view, listings.node, route, members) : members,
+    ),
+  );
+}
+
+/** True if routes list this provider, but each has shown that it is switched off there. */
+export function isSwitchedOffInEachRoute(view: RunView, provider: string): boolean {
+  if (!nodeListings(view).some(({ hasUnreadSwitches }) => hasUnreadSwitches)) return false;
+  const chats = chatsOf(view).filter((chat) => chat.request.chat?.kind !== 'direct' && reachableProvidersOf(chat).includes(provider));
+  return (
+    chats.length > 0 &&
+    chats.every((chat) =>
+      rotationsOfChat(view, chat)
+        .flat()
+        .every((member) => member.provider !== provider),
+    )
+  );
 }
 
 /**

@@ -30,6 +30,7 @@ const FILE_BY_SETTING: Readonly<Record<string, string>> = {
   providers: 'providers.json',
   'provider-settings': 'providers.json',
   rotations: 'rotations.json',
+  switches: 'rotations.json',
   autoselects: 'autoselect.json',
 };
 

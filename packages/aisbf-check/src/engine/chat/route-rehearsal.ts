@@ -23,7 +23,7 @@ import { turnsOnNode } from './turns.js';
 // Sends the chat of an entry of `routes`, or of a built-in check, to the members of its route.
 
 /** A control chat already shows that each provider completes a chat, which is all that other routes expect. */
-export function judgesReply(ctx: CheckContext, { expect }: Route): boolean {
+export function judgesReply(ctx: CheckContext, { expect }: Pick<Route, 'expect'>): boolean {
   const hasOwnChat = (expect.prompt !== undefined || expect.streaming === true) && !predatesRevision(ctx, 12);
   return expect.status === 200 && (hasOwnChat || (expect.content ?? expect.maxLatencyMs) !== undefined);
 }
@@ -64,6 +64,7 @@ export function routeMemberTest<R extends TestResult>(
     identity,
     to,
     nodes: nodesOfRun(ctx, allNodes),
+    isBuiltIn: !judgesReply(ctx, route),
     hasTestOnEachNode: true,
     position: Math.max(0, position),
     *send(node, member, tryName, sender) {

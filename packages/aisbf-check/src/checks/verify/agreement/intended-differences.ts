@@ -1,6 +1,7 @@
 import { groupBy, isEqual, omit } from 'es-toolkit';
 import stringify from 'fast-json-stable-stringify';
 import type { Cluster } from '../../../cluster-file/cluster.js';
+import { SWITCHES } from '../../../engine/rotation-switches.js';
 import type { ComparedTopic, DifferenceKey } from '../../../model/configuration-snapshot.js';
 import { isJsonList, isJsonObject } from '../../../model/json-value.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
@@ -42,7 +43,9 @@ const fieldsOfAutoselect: FieldsOf = (autoselect) => {
   return [['fallback', fallback], ...listOf(models).map((model) => [textOf(model), LISTED] as const)];
 };
 
-function settingsIn({ endpoint }: AgreementItem, value: Json): readonly Setting[] {
+function settingsIn({ item, endpoint }: AgreementItem, value: Json): readonly Setting[] {
+  if (item.id === SWITCHES)
+    return Object.entries(objectOf(value)).map(([name, state]) => ({ topic: SWITCHES, name, value: textOf(state) }));
   switch (endpoint) {
     case 'root': {
       const { providers, rotations, autoselect } = objectOf(value);
