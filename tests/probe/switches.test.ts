@@ -270,3 +270,10 @@ test('--against compares both switches where both runs may read them', async () 
     expect.objectContaining({ topic: 'switches', reason: expect.stringContaining('HTTPS') }),
   );
 });
+
+test('an export keeps both switches, so it gets no warning that its run lacks', async () => {
+  await specGate(onLoopback(), 'switched', 'saver');
+  await place.run('export', 'run.ndjson', '--out', 'export.ndjson');
+  const { stdout } = await place.run('judge', 'export.ndjson', '--json');
+  expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ exitCode: 0, findings: [] });
+});
