@@ -16,10 +16,11 @@ function tryParseBody(text: string): { readonly json?: unknown } {
 export const mayBeJsonContentType = (contentType: string): boolean => contentType === '' || /[/+]json\b/i.test(contentType);
 
 /** A body that is incomplete or has another content type is not parsed, even if it looks like JSON. */
-export const responseView: (response: HttpResponse) => ResponseView = memoizePerObject(({ status, headers, body, incomplete }) => {
+export const responseView: (response: HttpResponse) => ResponseView = memoizePerObject((response) => {
+  const { status, headers, body, incomplete, isProviders404 } = response;
   const contentType = headers['content-type'] ?? '';
   const shouldParse = incomplete !== true && mayBeJsonContentType(contentType);
-  return { status, contentType, body, ...(shouldParse ? tryParseBody(body) : {}) };
+  return { status, contentType, body, ...(shouldParse ? tryParseBody(body) : {}), ...(isProviders404 && { isProviders404 }) };
 });
 
 /** Returns the size of the body as it was received. If the record keeps only a part of a long body, `whole` has the original size. */

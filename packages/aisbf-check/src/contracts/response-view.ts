@@ -6,4 +6,5 @@ export interface ResponseView {
   readonly body: string;
   /** The body as JSON, absent where it is not JSON. */
   readonly json?: unknown;
+  readonly isProviders404?: true;
 }
