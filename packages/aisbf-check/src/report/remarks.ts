@@ -17,6 +17,7 @@ import { plural } from '../model/plural.js';
 import { remarkOnBypassedCache } from './bypassed-cache.js';
 import { remarksOnCooldowns } from './cooldown-remarks.js';
 import { remarkOnSpelling } from './respelt-models.js';
+import { remarkOnUnknownRelease } from './unknown-release.js';
 import { remarkOnUntestedMembers } from './untested-members.js';
 
 const MAX_KINDS = 2;
@@ -72,11 +73,12 @@ function remarkOnDoubledPath({ ctx, record }: RunView): readonly string[] {
   ];
 }
 
-/** A remark is a sentence about a cooldown, failed probes, a slow provider, a defect of the release, a model's spelling, the cache or untested members. It changes no result. */
+/** A remark is a sentence about a cooldown, failed probes, a slow provider, the release, a model's spelling, the cache or untested members. It changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarksOnCooldowns(view, diagnosis.findings),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),
+  ...remarkOnUnknownRelease(view),
   ...remarkOnDoubledPath(view),
   ...remarkOnSpelling(view),
   ...remarkOnBypassedCache(view),

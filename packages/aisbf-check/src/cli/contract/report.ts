@@ -52,7 +52,7 @@ function hints({ releases, bestMatches, observations }: VerifyResult): readonly 
   const notes: string[] = [];
   const version = observations.find(({ id }) => id === 'version')?.seen;
   if (bestMatches.length > 0 && version !== undefined && releases.every(({ behaviours }) => behaviours['version'] !== version))
-    notes.push(`it reports an unknown version (${joinWithAnd(releases.map(({ name }) => name))})`);
+    notes.push(`it reports a version that is none of ${joinWithAnd(releases.map(({ name }) => name))}`);
   if (userUnknown(observations))
     notes.push(
       `it treats the token of --user-token like a made-up one: either that token is wrong, or the node does not see the database that it is in (${joinWithAnd(releasesWith('mysql-unusable'))} cannot open MySQL)`,

@@ -18,6 +18,14 @@ function bestMatchesIn(ranking: readonly Likeness[]): readonly Likeness[] {
   return ranking.filter((release) => release.facts === best.facts && release.same === best.same);
 }
 
+const VERSION_RESPONSE = /^200 \{"version":"[^"]+"\}$/;
+
+/** The version number helps to rank the releases, but another number is no difference in behaviour. */
+const withoutVersionNumber = (likeness: Likeness): Likeness => ({
+  ...likeness,
+  departures: likeness.departures.filter(({ expected, seen }) => !(VERSION_RESPONSE.test(expected) && VERSION_RESPONSE.test(seen))),
+});
+
 function exitCodeOf(best: Likeness | undefined, observations: readonly Sight[]): 0 | 1 | 2 {
   if (best === undefined) return 2;
   if (best.of === 0) return 2;
@@ -69,7 +77,7 @@ export async function verifyContract(options: VerifyOptions, io: Io): Promise<vo
     const releases = knownReleases();
     const problem = await findAccessProblem(node, releases);
     const observations = problem === undefined ? await probeBehaviours(node, releases, io) : [];
-    const ranking = problem === undefined ? likest(releases, observations) : [];
+    const ranking = problem === undefined ? likest(releases, observations).map(withoutVersionNumber) : [];
     const result: VerifyResult = { url: node.url, releases, ranking, bestMatches: bestMatchesIn(ranking), observations };
     const exitCode = exitCodeOf(ranking[0], observations);
     if (problem !== undefined) io.stderr.write(`${problem}\n`);

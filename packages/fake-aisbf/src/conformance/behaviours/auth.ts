@@ -1,8 +1,11 @@
-import { type Behaviour, behaviour, type CallerKind, type Request } from '../behaviour.js';
+import { type Behaviour, behaviour, type CallerKind, type Request, statusAndBody } from '../behaviour.js';
 
 /** `section` refers to `docs/internals/aisbf`. */
+/** A node says `degraded` while it keeps a provider locked. That is a state of the cluster, and no behaviour of a release. */
+const withoutLocks: Behaviour['show'] = (reply) => statusAndBody(reply).replace(/^200 \{"status":"degraded",.*/s, '200 {"status":"ok"}');
+
 const define = (id: string, title: string, section: string, request: Request): Behaviour =>
-  behaviour({ id, title, citation: section, request });
+  behaviour({ id, title, citation: section, request }, withoutLocks);
 
 const requestAs = (as: CallerKind, path: string): Request => ({ as, path });
 
