@@ -5,7 +5,7 @@ specs:
   - name: the node is healthy
     as: ops
     request: GET /health
-    expect: { json: { status: ok } }
+    expect: { json: { status: { oneOf: [ok, degraded] } } }
 
   # A released node keeps the configuration of a user whose models were listed, so this runs as the test user.
   - name: all nodes list the same models

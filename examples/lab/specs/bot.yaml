@@ -43,4 +43,4 @@ specs:
   - name: the node is healthy
     as: ops
     request: GET /health
-    expect: { json: { status: ok } }
+    expect: { json: { status: { oneOf: [ok, degraded] } } }

@@ -1,9 +1,11 @@
 import { allChecks } from '../../checks/registry.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { areInterceptedByGateway, httpExchanges } from '../../contracts/exchange.js';
+import { providerLocksOf } from '../../diagnose/facts/provider-locks.js';
 import { findingsOfExpiredDrains } from '../../diagnose/policy/reprieve-findings.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { TestResult } from '../../model/test-result.js';
+import { remarkOnUnknownRelease } from '../../report/unknown-release.js';
 import { runChecks } from '../../run/run-checks.js';
 import type { Complaint } from './complaint.js';
 import { hostNameComplaints, resolveHostNames, sameNodeComplaints } from './host-names.js';
@@ -27,6 +29,13 @@ function nodeComplaint(node: string, cases: readonly JudgedCase[]): Complaint {
     ? { title: `node ${node}`, state: 'ok', detail: 'responds to /health' }
     : { title: `node ${node}`, state: 'problem', detail: failed.result.reason };
 }
+
+const lockComplaints = (view: RunView): readonly Complaint[] =>
+  providerLocksOf(view).map(({ provider, node = 'a node' }) => ({
+    title: `provider ${provider}`,
+    state: 'note',
+    detail: `${node} has locked it after a 401 or 403 (aisbf-check explain provider-locked)`,
+  }));
 
 /** These result codes break nothing yet, so `doctor` shows them as notes. */
 const WARNING_CODES: readonly string[] = ['certificate-expires-soon', 'tls-differs'];
@@ -107,6 +116,8 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     ...hostNameComplaints(cluster, resolutions),
     ...sameNodeComplaints(cluster, resolutions),
     ...cluster.nodes.map(({ id }) => nodeComplaint(id, cases)),
+    ...remarkOnUnknownRelease(view).map((detail): Complaint => ({ title: 'release', state: 'note', detail })),
+    ...lockComplaints(view),
     ...findingsOfExpiredDrains(cluster).map(({ title }): Complaint => ({ title: 'drain', state: 'note', detail: title })),
     ...caseComplaints(casesOfCheck(cases, 'tls'), tlsTitle),
     ...caseComplaints(casesOfCheck(cases, 'clock-skew'), ({ node, part }) => `clock of ${node ?? part}`),

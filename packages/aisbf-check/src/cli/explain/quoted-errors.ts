@@ -10,6 +10,7 @@ export const FINDINGS_BY_ERROR: readonly (readonly [RegExp, readonly string[]])[
   [/only access your own user/i, ['username-differs', 'tokens-exchanged']],
   [/token does not have (API|MCP) access/i, ['token-lacks-scope']],
   [/(?<!proxy )authentication required/i, ['node-authentication-disabled', 'authentication-disabled']],
+  [/needs_reauth|provider_credentials_invalid|rejected aisbf's stored credentials/i, ['provider-locked']],
   [/manually disabled/i, ['node-disabled-provider', 'provider-unavailable']],
   [/in failure cooldown|provider .*temporarily unavailable|disabled by a usage limit/i, ['provider-unavailable', 'provider-down']],
   [

@@ -106,10 +106,10 @@ export function isCooldownRefusalOf(provider: string, chat: Exchange): boolean {
 
 /** True if the response shows that the node called the provider, and took that call for a failure. */
 export function isFailureAt(provider: string, chat: Exchange): boolean {
-  const { countedProviders = [], isEmpty } = chat.reading.meaning;
+  const { countedProviders = [], isEmpty, isLocked } = chat.reading.meaning;
   // The error of a rotation lists the providers against which the node has counted failures.
   if (countedProviders.includes(provider)) return true;
-  if (!callsDirectly(provider, chat) || isCooldownRefusalOf(provider, chat)) return false;
+  if (isLocked || !callsDirectly(provider, chat) || isCooldownRefusalOf(provider, chat)) return false;
   // A completion without text (`isEmpty`) is the provider's error too, but the node takes it for a success.
   return isProviderError(chat) && !isEmpty;
 }

@@ -42,9 +42,11 @@ const callsByProvider = memoizePerObject((view: RunView) => {
 export const directCallsToProvider = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   callsByProvider(view).get(provider) ?? [];
 
-/** Returns those of the direct calls in which the node passed on the provider's error. The node's own errors are left out. */
+/** Returns those of the direct calls in which the node passed on the provider's error. The node's own errors and its lock are left out. */
 export const failedCallsTo = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
-  directCallsToProvider(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
+  directCallsToProvider(view, provider).filter(
+    (call) => call.reading.author === 'provider' && !isCompleted(call) && !call.reading.meaning.isLocked,
+  );
 
 /** Returns the provider's HTTP status if all these failures quote the same one. */
 export function commonStatusOf(failures: readonly Exchange[]): number | undefined {

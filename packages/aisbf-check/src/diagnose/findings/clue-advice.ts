@@ -55,7 +55,7 @@ export const CLUE_ADVICE = {
     layer: null,
     adviceFits: 'any',
     likely: [
-      { cause: 'The providers are disabled or in cooldown', check: 'check whether GET /api/v1/providers/health says so' },
+      { cause: 'The providers are disabled, locked or in cooldown', check: 'check whether GET /api/v1/providers/health says so' },
       { cause: 'A token limit or content filter of the route leaves no member', check: 'look at its members in rotations.json' },
     ],
     firstCheck: "Read a node's log for one such chat. It says why the node skipped each provider.",

@@ -15,6 +15,7 @@ import { nodeProxy } from './node-proxy.js';
 import { provider } from './provider.js';
 import { providerDisabled } from './provider-disabled.js';
 import { providerIntermittent } from './provider-intermittent.js';
+import { providerLocked } from './provider-locked.js';
 import { providerUnavailable } from './provider-unavailable.js';
 import { queuedRequests } from './queued-requests.js';
 import { releaseDefects } from './release-defects.js';
@@ -28,6 +29,7 @@ import { unreachable } from './unreachable.js';
 /** If two claims are equally good, the earlier rule wins. */
 export const allRules: readonly Rule[] = [
   missingRole,
+  providerLocked,
   unmetExpectations,
   releaseDefects,
   queuedRequests,
