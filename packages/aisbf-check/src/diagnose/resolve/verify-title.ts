@@ -3,6 +3,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { hasMainTitle } from '../claims/describe-finding.js';
 import { chatsOf } from '../facts/chats.js';
 import { sentExchanges } from '../facts/exchanges.js';
+import { providerLocksOf } from '../facts/provider-locks.js';
 import type { FindingId } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { failuresOf, suspectsOf } from './claim-helpers.js';
@@ -28,12 +29,19 @@ const SUCCESSES_THAT_CONTRADICT: Readonly<Record<string, FindSuccesses>> = {
   'tier-blocks-user': completions,
 } satisfies Partial<Record<FindingId, FindSuccesses>>;
 
+/** A lock may fail no test, so only the nodes' own responses can support its suspects. */
+function hasLockAtSuspects(view: RunView, claim: Claim): boolean {
+  const locks = providerLocksOf(view).filter(({ provider }) => suspectsOf(claim, 'provider').includes(provider));
+  return locks.length > 0 && suspectsOf(claim, 'node').every((node) => locks.some((lock) => lock.node === node));
+}
+
 /**
  * True if the title of a claim says that nothing works at its suspects, and a request succeeded there all the same.
  * A fault may begin during a run, so only a success after the first failure counts.
  * @example A claim says that `aisbf-2` is unreachable. A request to it failed at second 1, and one that was sent at second 4 got a `200`.
  */
 export function isTitleContradicted(view: RunView, claim: Claim): boolean {
+  if (claim.finding.id === 'provider-locked') return !hasLockAtSuspects(view, claim);
   const findSuccesses = SUCCESSES_THAT_CONTRADICT[claim.finding.id];
   if (findSuccesses === undefined) return false;
   // A variant of a finding may have a title of its own, which need not deny every success.
