@@ -50,6 +50,7 @@ async function startNode(node: string, respond: Respond, received: Received[]) {
 }
 
 interface ClusterOptions {
+  readonly release?: string;
   /** More lines of the cluster file. */
   readonly clusterKeys?: string;
   /** More keys of `entry`, each after a comma. */
@@ -74,6 +75,7 @@ export async function startCluster(
     balancer,
     files = {},
     specFiles = ['app.yaml'],
+    release = '0.99.87',
   }: ClusterOptions = {},
 ) {
   const received: Received[] = [];
@@ -88,7 +90,7 @@ export async function startCluster(
     `name: test
 environment: ${environment}
 contract: aisbf-0.99
-release: 0.99.87
+release: ${release}
 nodes: ${JSON.stringify(ids.map((id, index) => ({ id, url: servers[index]?.url })))}
 identities:
   - { id: ops, kind: global, token: "\${OPS}" }

@@ -7,6 +7,8 @@ import { interpretResponse } from '../contracts/reading.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
+import { ownLocksOf } from '../diagnose/facts/own-locks.js';
+import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
 import { mapByKnownKey } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
@@ -73,8 +75,16 @@ function remarkOnDoubledPath({ ctx, record }: RunView): readonly string[] {
   ];
 }
 
-/** A remark is a sentence about a cooldown, failed probes, a slow provider, the release, a model's spelling, the cache or untested members. It changes no result. */
+function remarkOnOwnLocks(view: RunView): readonly string[] {
+  return [...Map.groupBy(ownLocksOf(view), ({ provider }) => provider)].map(([provider, locks]) => {
+    const nodes = joinAllNames(uniq(locks.map(({ node }) => node)).toSorted());
+    return `this run may have locked ${provider} on ${nodes}: since AISBF 0.100.0, a node stops calling a provider after a 401 or 403 (aisbf-check explain provider-locked)`;
+  });
+}
+
+/** A remark is a sentence about a lock, a cooldown, failed probes, a slow provider, the release, a model's spelling, the cache or untested members. It changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
+  ...remarkOnOwnLocks(view),
   ...remarksOnCooldowns(view, diagnosis.findings),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),

@@ -77,12 +77,16 @@ function whyNotComparable({ step, isStream }: SpecCall, result: SpecResult): Why
   return isStream && result.status === 'pass' && step.expect.some(needsStream) ? 'stream' : undefined;
 }
 
-export function* sendToMember(test: SpecTest, calls: readonly SpecCall[], member: TurnTaker, attempt: string): Judging<SpecResult> {
+export function withMemberAsModel(test: SpecTest, calls: readonly SpecCall[], member: TurnTaker): SpecTest {
   const steps = test.spec.steps.map((step) => {
     const call = calls.find((one) => one.step === step);
     return call === undefined ? step : stepForMember(test.ctx, call, member);
   });
-  const { result } = yield* runAttempt({ ...test, spec: { ...test.spec, steps } }, attempt);
+  return { ...test, spec: { ...test.spec, steps } };
+}
+
+export function* sendToMember(test: SpecTest, calls: readonly SpecCall[], member: TurnTaker, attempt: string): Judging<SpecResult> {
+  const { result } = yield* runAttempt(withMemberAsModel(test, calls, member), attempt);
   const [whyUntested] = calls.flatMap((call) => whyNotComparable(call, result) ?? []);
   return whyUntested === undefined ? result : unknown('inconclusive', result.reason, result.evidence, { whyUntested });
 }

@@ -1,7 +1,7 @@
 import { minBy, uniq } from 'es-toolkit';
 import type { Member } from '../../contracts/contract.js';
 import type { Exchange } from '../../contracts/exchange.js';
-import { DEFAULT_COOLDOWN_SECONDS } from '../../contracts/failure-counts.js';
+import { DEFAULT_COOLDOWN_SECONDS, isUncountedStatus } from '../../contracts/failure-counts.js';
 import { wasReset } from '../../engine/chat/member-reset.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -110,6 +110,7 @@ export function isFailureAt(provider: string, chat: Exchange): boolean {
   // The error of a rotation lists the providers against which the node has counted failures.
   if (countedProviders.includes(provider)) return true;
   if (isLocked || !callsDirectly(provider, chat) || isCooldownRefusalOf(provider, chat)) return false;
+  if (isUncountedStatus(chat.http?.status)) return false;
   // A completion without text (`isEmpty`) is the provider's error too, but the node takes it for a success.
   return isProviderError(chat) && !isEmpty;
 }

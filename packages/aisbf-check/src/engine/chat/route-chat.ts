@@ -22,6 +22,7 @@ import type { Chat } from './identity-chat.js';
 import { type ChatData, type ChatKind, sendAndJudgeChat } from './judge-chat.js';
 import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { explainByMissingRole } from './role.js';
+import { chatOfStandIn } from './route-rehearsal.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
 import { whyNoStream } from './streamable.js';
 
@@ -71,7 +72,8 @@ export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Ro
 function* send(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<HttpRequest> {
   const to = destinationOf(testCase);
   const isUnsafeStream = chat.stream === true && (yield* whyNoStream(ctx, to, route, chat, 'declared')) !== undefined;
-  const safeChat = isUnsafeStream ? omit(chat, ['stream']) : chat;
+  const ownChat = isUnsafeStream ? omit(chat, ['stream']) : chat;
+  const safeChat = (yield* chatOfStandIn(ctx, to, ownChat)) ?? ownChat;
   const first = to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, safeChat) : yield* sendChat(ctx, to, safeChat);
   return yield* chatWithinTimeout(ctx, route, safeChat, first);
 }

@@ -8,16 +8,18 @@ import type { TestResult } from '../../model/test-result.js';
 import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext } from '../check.js';
 import { attempt, end, type Judging, observe } from '../judging.js';
-import { globalIdentities, nodesOfRun, probedNodes } from '../nodes.js';
-import { type ChatOptions, chatRequest, declaredRouteOf, modelName, STREAM_PROMPT } from '../probes/chat.js';
+import { globalIdentities, nodesOfRun, nodesReachedThrough, probedNodes } from '../nodes.js';
+import { type ChatOptions, chatRequest, declaredRouteOf, modelName, providerRoutingKind, STREAM_PROMPT } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { NO_CHAT_ENDPOINT, tryChatEndpoints } from './chat-endpoints.js';
 import { controlledRoute } from './controlled-route.js';
 import { reachableProviders } from './disabled-providers.js';
 import { type Chat, providerGroupNameOf } from './identity-chat.js';
 import { type ChatKind, sendAndJudgeChat } from './judge-chat.js';
+import { senderOn } from './member-chat.js';
 import type { MemberTest } from './member-probes.js';
 import { blocksRoute, rehearse, withheldFor } from './rehearsal.js';
+import { standInOn } from './stand-in.js';
 import { turnsOnNode } from './turns.js';
 
 // Sends the chat of an entry of `routes`, or of a built-in check, to the members of its route.
@@ -83,11 +85,11 @@ export function routeMemberTest<R extends TestResult>(
   };
 }
 
-/** Ends the test case if the chat must not go through its route. A member whose model has had the control chat knows a built-in prompt. */
-export function* rehearseBuiltIn(ctx: CheckContext, node: string, chat: Chat): Judging<void> {
+/** A member whose model has had the control chat knows a built-in prompt. */
+function* rehearsalOf(ctx: CheckContext, node: string, chat: Chat) {
   const [global] = globalIdentities(ctx.cluster);
   const declared = declaredRouteOf(ctx, chat);
-  if (global === undefined || predatesRevision(ctx, 12) || (declared?.expect.status ?? 200) !== 200) return;
+  if (global === undefined || predatesRevision(ctx, 12) || (declared?.expect.status ?? 200) !== 200) return undefined;
   const { model, identity, routePrompt } = chat;
   const routeAndChat =
     declared !== undefined && judgesReply(ctx, declared)
@@ -96,6 +98,27 @@ export function* rehearseBuiltIn(ctx: CheckContext, node: string, chat: Chat): J
   const test = routeMemberTest(ctx, routeAndChat, toNode(node), (result) => result);
   const turns = yield* turnsOnNode(ctx, { node, model, identity });
   const tested = yield* rehearse(ctx, test, turns, (one) => routePrompt === undefined && !one.hasFailed && one.model === one.controlModel);
-  const blocking = tested.find(blocksRoute);
+  return { test, turns, tested };
+}
+
+/** Ends the test case if the chat must not go through its route. */
+export function* rehearseBuiltIn(ctx: CheckContext, node: string, chat: Chat): Judging<void> {
+  const blocking = (yield* rehearsalOf(ctx, node, chat))?.tested.find(blocksRoute);
   if (blocking !== undefined) end(withheldFor(blocking));
+}
+
+/** Returns the chat that takes the place of a route's own, if that route would lock a provider. */
+export function* chatOfStandIn(ctx: CheckContext, to: Destination, chat: Chat): Judging<Chat | undefined> {
+  const { model, identity } = chat;
+  if (providerRoutingKind(model) === 'direct' || predatesRevision(ctx, 13)) return undefined;
+  for (const node of nodesReachedThrough(ctx, to)) {
+    const { ranked } = yield* turnsOnNode(ctx, { node, model, identity });
+    const rehearsal = ranked.some(({ denial }) => denial !== undefined) ? yield* rehearsalOf(ctx, node, chat) : undefined;
+    if (rehearsal === undefined || rehearsal.tested.some(blocksRoute)) continue;
+    const { member } = (yield* standInOn(ctx, { ...rehearsal.test, identity }, rehearsal.turns, rehearsal.tested)) ?? {};
+    if (member === undefined) continue;
+    const direct = { kind: 'provider', id: member.provider, model: member.model } as const;
+    return { ...omit(chat, ['stream']), identity: yield* senderOn(ctx, node, identity), model: direct };
+  }
+  return undefined;
 }

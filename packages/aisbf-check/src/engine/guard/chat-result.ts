@@ -1,6 +1,6 @@
 import { difference } from 'es-toolkit';
 import type { ChatMeaning } from '../../contracts/contract.js';
-import { isRateLimitError, isRejection, rejectsAnyChat } from '../../contracts/failure-counts.js';
+import { isDenial, isRateLimitError, isRejection, rejectsAnyChat } from '../../contracts/failure-counts.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import { NEVER_SENT } from '../../model/lost-connection.js';
@@ -32,6 +32,10 @@ export interface ChatResponse {
   readonly rejects?: 'this-chat' | 'any-chat';
   /** True if a provider returned 429. */
   readonly isRateLimited?: boolean;
+  /** True if the node's own limit for direct calls refused the chat. */
+  readonly isLimited?: boolean;
+  /** True if the node has passed on a provider's 401 or 403 with that status. Such a node does not count it. */
+  readonly isDenied?: boolean;
 }
 
 export type ChatResult = ChatResponse | { readonly kind: 'unanswered'; readonly class: ErrorClass };
@@ -66,6 +70,8 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
     ...(meaning.code !== 'completed' &&
       isRejection(meaning.detail) && { rejects: rejectsAnyChat(meaning.detail) ? 'any-chat' : 'this-chat' }),
     ...(isRateLimitError(meaning) && { isRateLimited: true }),
+    ...(meaning.isLimited && { isLimited: true }),
+    ...(isDenial(status) && meaning.reachedProvider && { isDenied: true }),
   };
 }
 
@@ -76,7 +82,7 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
 export function countsAgainstProvider(result: ChatResult): boolean {
   if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
   if (result.code === 'in-cooldown') return true;
-  return result.reachedProvider && result.code !== 'completed';
+  return result.reachedProvider && result.code !== 'completed' && !result.isDenied;
 }
 
 /** True if the response says that the node has counted no failure of this provider. */

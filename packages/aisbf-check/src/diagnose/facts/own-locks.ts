@@ -1,0 +1,52 @@
+import { minBy, uniqBy } from 'es-toolkit';
+import { type Exchange, hasResponse } from '../../contracts/exchange.js';
+import { isDenial } from '../../contracts/failure-counts.js';
+import { responseView } from '../../contracts/http-response.js';
+import { locksInHealth } from '../../contracts/provider-health.js';
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
+import { globalIdentities } from '../../engine/nodes.js';
+import type { RunView } from '../../judge/run-view.js';
+import { predatesRevision } from '../../record/probe-revision.js';
+import { chatsOf, nodeOfChat, reachableProvidersOf } from './chats.js';
+import { sentExchanges } from './exchanges.js';
+
+export interface OwnLock {
+  readonly provider: string;
+  readonly node: string;
+}
+
+/** Returns the locks that a node's `/health` did not list at first, and did list after a chat of the run to that provider. */
+function newLocksInHealth(view: RunView): readonly OwnLock[] {
+  const reads = sentExchanges(view)
+    .filter(hasResponse)
+    .flatMap(({ request: { to, path }, http, fromMs }) => {
+      if (to.kind !== 'node' || path !== '/health' || http.status !== 200) return [];
+      return { node: to.id, fromMs, locked: locksInHealth(responseView(http)).map(({ provider }) => provider) };
+    });
+  const withLocks = reads.filter(({ locked }) => locked.length > 0);
+  return uniqBy(withLocks, ({ node, locked }) => JSON.stringify([node, locked])).flatMap(({ node, fromMs, locked }) => {
+    const first = minBy(
+      reads.filter((read) => read.node === node),
+      (read) => read.fromMs,
+    );
+    const earlier = chatsOf(view).filter((chat) => chat.fromMs <= fromMs && (nodeOfChat(chat) ?? node) === node);
+    const called = earlier.flatMap(reachableProvidersOf);
+    return locked
+      .filter((provider) => called.includes(provider) && !first?.locked.includes(provider))
+      .map((provider) => ({ provider, node }));
+  });
+}
+
+function deniedThroughRoute(chat: Exchange): readonly OwnLock[] {
+  const { lastError = '', failedProviders = [] } = chat.reading.meaning;
+  const node = nodeOfChat(chat) ?? 'the node behind the balancer';
+  return isDenial(quotedStatusIn(lastError)) ? failedProviders.map((provider) => ({ provider, node })) : [];
+}
+
+/** Returns the locks that this run may have caused. Without a global token, it knows neither the release nor the health of a node. */
+export function ownLocksOf(view: RunView): readonly OwnLock[] {
+  const { ctx } = view;
+  const isBlind = globalIdentities(ctx.cluster).length === 0 && !predatesRevision(ctx, 13);
+  const mayLock = ctx.cluster.release === undefined || ctx.contract.quirks.has('denial-locks-provider');
+  return isBlind && mayLock ? chatsOf(view).flatMap(deniedThroughRoute) : newLocksInHealth(view);
+}
