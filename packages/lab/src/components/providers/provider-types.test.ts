@@ -55,6 +55,13 @@ test.each([
   expect(withProviderTypes(spec, kind === 'real' ? 'real' : 'fake')).toEqual(spec);
 });
 
+test.each([
+  ['0.99.87', 'fails every chat of each rotation'],
+  ['0.100.0', 'each rotation skips it'],
+])('the note of a stand-in says what a missing login does on %s', (release, effect) => {
+  expect(typed({ type: 'kiro' }, 'real', { release }).config?.notes).toEqual([expect.stringContaining(effect)]);
+});
+
 test('anthropic is a stand-in where a node would get as far as its fixed address', () => {
   expect(typed({ type: 'anthropic' }, 'fake', { contract: 'playbook' }).config?.standIns).toHaveLength(1);
 });

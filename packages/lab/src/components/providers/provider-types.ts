@@ -27,6 +27,8 @@ interface Nodes {
   readonly kind: NodeKindName;
   /** Whether they have the quirk `openai-type-fails`. */
   readonly hasNameError: boolean;
+  /** Whether they have the quirk `unusable-member-skipped`. */
+  readonly skipsUnusable: boolean;
 }
 
 interface Replacement extends Pick<StandIn, 'assumed' | 'otherwise'> {
@@ -36,11 +38,13 @@ interface Replacement extends Pick<StandIn, 'assumed' | 'otherwise'> {
   readonly getsKey?: true;
 }
 
-const login = (runsAs: string): Replacement => ({
+const login = (runsAs: string, { skipsUnusable }: Nodes): Replacement => ({
   runsAs,
   getsKey: true,
   assumed: `it is logged in on every node, and behaves like the type ${runsAs} with a key`,
-  otherwise: 'a missing login fails every chat of each rotation that has it as a member',
+  otherwise: skipsUnusable
+    ? 'a missing login fails its direct chats, and each rotation skips it'
+    : 'a missing login fails every chat of each rotation that has it as a member',
 });
 
 const otherClient = (runsAs: string, why: string): Replacement => ({
@@ -71,16 +75,17 @@ function coderaiReplacement(provider: ProviderJson): Replacement | undefined {
   return usesWebSocket ? { ...otherClient('kilo', 'the lab has no WebSocket bridge'), getsKey: true } : undefined;
 }
 
-function replacementFor(provider: ProviderJson, { kind, hasNameError }: Nodes): Replacement | undefined {
+function replacementFor(provider: ProviderJson, nodes: Nodes): Replacement | undefined {
+  const { kind, hasNameError } = nodes;
   const { type } = provider;
   // A node fails to build these before it calls any address. So it does if the files require a key and give none.
   if (hasRejectedKey(provider) || (hasNameError && TYPES_WITH_NAME_ERROR.includes(type))) return undefined;
   if (fallsBackToLogin(provider)) {
     if (provider.api_key_required === true && type !== 'claude') return undefined;
-    return login(type === 'codex' ? 'codex' : 'kilo');
+    return login(type === 'codex' ? 'codex' : 'kilo', nodes);
   }
-  if (type === 'kiro') return login('kilo');
-  if (type === 'qwen') return section(provider, 'qwen_config')['api_key'] ? { ...fixedAddress, getsKey: true } : login('kilo');
+  if (type === 'kiro') return login('kilo', nodes);
+  if (type === 'qwen') return section(provider, 'qwen_config')['api_key'] ? { ...fixedAddress, getsKey: true } : login('kilo', nodes);
   if (type === 'claude' || type === 'anthropic' || type === 'runpod') return fixedAddress;
   if (type === 'google') return kind === 'fake' ? otherClient('codex', 'only released nodes run this type') : undefined;
   if (type === 'coderai') return coderaiReplacement(provider);
@@ -127,7 +132,7 @@ export function withProviderTypes(spec: LabSpec, kind: NodeKindName): LabSpec {
   const { config, contract, release } = spec;
   if (config === undefined) return { ...spec, providers: spec.providers.map((provider) => withTimeout(provider, undefined)) };
   const quirks = contract === 'playbook' ? [] : (releaseLike(release, RELEASES)?.quirks ?? []);
-  const nodes = { kind, hasNameError: quirks.includes('openai-type-fails') };
+  const nodes = { kind, hasNameError: quirks.includes('openai-type-fails'), skipsUnusable: quirks.includes('unusable-member-skipped') };
   const written = [config.shared, ...Object.values(config.byNode)].flatMap((files) => Object.entries(files.providers));
   const found = written.flatMap(([id, provider]): readonly StandIn[] => {
     const replacement = replacementFor(provider, nodes);
