@@ -1,4 +1,4 @@
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import type { Chat } from '../../../tools/sim/harm/outcome.js';
 import { type Behaviour, QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
@@ -108,4 +108,28 @@ test.each([
   const untimed = await gate({ slots: {}, specs: specsOn(SHOP, 6, {}, chat) });
   expect(timed.exitCode).toBe(0);
   expect(timed.seconds / untimed.seconds).toBeLessThanOrEqual(1.3);
+});
+
+const timedRoute = (model: string): Partial<Scenario> => ({
+  nodes: 8,
+  chatMs: 2000,
+  specs: [],
+  file: { routes: [{ id: 'timed', model, identities: ['ops'], expect: { maxLatencyMs: 7000 } }] },
+});
+
+describe.each([SHOP, 'oak/a'])('eight nodes with a latency limit on the route %s', (model) => {
+  test.each([0, 1])('send no chat that is late behind the others, beside %i specs without a limit', async (count) => {
+    const scenario = { ...timedRoute(model), specs: specsOn(model, count), options: { quick: false } };
+    const { exitCode, findings, results } = await gate(scenario);
+    expect({ exitCode, findings }).toEqual({ exitCode: 0, findings: [] });
+    expect(results.filter(({ result }) => result.flaky)).toEqual([]);
+  });
+
+  test('do not take turns at a model without a queue', async () => {
+    expect((await gate({ ...timedRoute(model), slots: {} })).seconds).toBeLessThan(5 * 2);
+  });
+
+  test('are red if the model is late by itself', async () => {
+    expect((await gate({ ...timedRoute(model), chatMs: 9000 })).exitCode).toBe(1);
+  });
 });
