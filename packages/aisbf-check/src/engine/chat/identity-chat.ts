@@ -7,6 +7,8 @@ export interface Chat {
   readonly model: ModelRef;
   /** The prompt that the route declares in the cluster file (`expect.prompt`). It replaces the default prompt. */
   readonly routePrompt?: string;
+  /** Gives the chat another prompt than its equals. */
+  readonly nth?: string;
   readonly stream?: true;
   /** The AISBF release under test is known to drop the end of this stream, so a missing end is not a failure. */
   readonly mayEndEarly?: true;

@@ -36,8 +36,8 @@ interface AddressedChat {
   readonly chat: Chat;
 }
 
-const chatCacheKey = ({ identity, model, stream, lookTwice, routePrompt }: Chat): string =>
-  JSON.stringify([identity.id, model, stream, lookTwice, routePrompt]);
+const chatCacheKey = ({ identity, model, stream, lookTwice, routePrompt, nth }: Chat): string =>
+  JSON.stringify([identity.id, model, stream, lookTwice, routePrompt, nth]);
 const addressedChatCacheKey = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatCacheKey(chat)]);
 
 export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {

@@ -21,6 +21,8 @@ import { providerEndpoint } from './cached-chat.js';
 export interface CacheableCall {
   readonly identity: Identity;
   readonly model: ModelRef;
+  /** Set if the usual chat, which other checks share, is too old. */
+  readonly nth?: 'fresh';
 }
 
 /**

@@ -105,7 +105,7 @@ function* sendAndJudgeEntry(ctx: CheckContext, node: string, calls: readonly Cac
   if (redis === undefined) end(skippedForMissingSetting('redis', 'no Redis is declared'));
   const entry = yield* sendUntilOneCompletes(ctx, redis, node, calls);
   const result = yield* judgeEntry(ctx, redis, node, entry);
-  const untried = calls.slice(calls.indexOf(entry.call) + 1);
+  const untried = calls.slice(calls.findIndex(({ model }) => model === entry.call.model) + 1);
   return result.status === 'pass'
     ? { result, entry: { ...entry, defaultMaxTokens: result.data.defaultMaxTokens }, untried }
     : { result, untried };
