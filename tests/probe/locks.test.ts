@@ -18,6 +18,7 @@ const MEMBERS = {
   support: [entry('main', 10), entry('spare', 5)],
   small: [entry('main/small', 10), entry('spare', 5)],
   even: [entry('main', 1), entry('spare', 1)],
+  hidden: [{ ...entry('solo', 10), enabled: false }, entry('main/small', 5), entry('spare', 1)],
   alone: [entry('solo', 1)],
   keyless: [entry('open', 10), entry('spare', 5)],
   thrifty: [entry('capped', 10), entry('spare', 5)],
@@ -228,6 +229,14 @@ describe('over plain HTTP, where any member may be disabled', () => {
     ]);
     expect(await gateByName([spec('support', 'hi')])).toMatchObject({ exitCode: 0, locked: [] });
     expect(await gateByName([spec('support', 'forbidden')])).toMatchObject({ exitCode: 1, locked: [] });
+  });
+
+  test('a denied model behind a disabled member is not taken for a spare, and a rejected key there locks one node at most', async () => {
+    await failing({ provider: 'main', model: 'small' });
+    expect(await gateByName([spec('hidden', 'hi')])).toMatchObject({ exitCode: 2, locked: [] });
+    await failing({ provider: 'main' }, 401);
+    const result = await gateByName([spec('hidden', 'hi')]);
+    expect(result).toMatchObject({ locked: [expect.any(String)], text: expect.stringContaining('this run may have locked main') });
   });
 
   test.for([{ provider: 'main' }, { provider: 'main', model: 'small' }])('no member gets a spec if %j is denied', async (when) => {
