@@ -59,7 +59,7 @@ async function judge(places: readonly { url: string; tls?: Tls }[], limits: Part
   const { view, document } = await runUntilNotBusy({ cluster, checks: [check], record });
   const read = await readRecord(record);
   expect(read.observations).toEqual(view.record.observations);
-  return { findings: document.findings, verdict: (id: string) => view.cases.find((testCase) => testCase.id === `tls/${id}`)?.result };
+  return { findings: document.findings, verdict: (id: string) => view.cases.find((judged) => judged.id === `tls/${id}`)?.result };
 }
 
 const resultOf = async (url: string, tls: Tls, limits: Partial<Limits> = {}) => (await judge([{ url, tls }], limits)).verdict('n1/-/-/-/-');

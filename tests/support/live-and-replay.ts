@@ -12,7 +12,7 @@ const textOf = ({ status, code, reason }: TestResult): string => `${status} ${co
 /** Runs checks, and asserts that judging the record gives the same results as the live run. */
 export async function runAndReplay(options: RunChecksOptions): Promise<RunChecksResult> {
   const live = new Map<string, string>();
-  const result = await runChecks({ ...options, onJudged: (testCase, result) => void live.set(caseId(testCase), textOf(result)) });
+  const result = await runChecks({ ...options, onJudged: (test, result) => void live.set(caseId(test), textOf(result)) });
   const { observer: _, ...ended } = result.view.record.ended ?? {};
   // The observations of this machine and the repeats are omitted, because the diagnosis revises results with them.
   const { repeated: __, ...once } = result.view.record;

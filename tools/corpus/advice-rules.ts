@@ -31,7 +31,7 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
   const chats = chatsToNodes(view);
   const failures = chats.filter(({ result }) => result === 'provider-error');
   if (failures.length === 0 || allow.includes('harm')) return [];
-  const repeats = view.cases.flatMap((testCase) => (testCase.result.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
+  const repeats = view.cases.flatMap((judged) => (judged.result.status === 'pass' ? [] : (repeatCommand(judged, view) ?? [])));
   const commands = [...findings.map(({ next }) => next), ...repeats];
   const namesIn = (sentence: RegExp) => sentence.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
   const nodesToRepair = [...namesIn(/, so repair (.+?) first/), ...namesIn(/Repair (?!the cause)([^.]+?) first, and then enable/)];

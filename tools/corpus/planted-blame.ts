@@ -15,9 +15,9 @@ type Kind = (typeof PLANTED_KINDS)[number];
 function innocentOf(view: RunView, claims: readonly Claim[], factor: Kind): Suspect | undefined {
   const suspected = [
     ...claims.flatMap(({ finding }) => [...finding.culprits, ...finding.rivals.flat()]).map(({ level }) => level),
-    ...view.cases.map((testCase) => dataString(testCase, 'faultyNode')),
+    ...view.cases.map((judged) => dataString(judged, 'faultyNode')),
   ];
-  const tested = uniq(view.cases.filter(isConclusive).flatMap((testCase) => levelsOf(testCase, factor)));
+  const tested = uniq(view.cases.filter(isConclusive).flatMap((judged) => levelsOf(judged, factor)));
   const level = tested.find((name) => !suspected.includes(name) && (factor !== 'entry' || name === 'balancer'));
   return level === undefined || tested.length < 2 ? undefined : { factor, level };
 }

@@ -54,7 +54,7 @@ export function tryWaivers(view: RunView, findings: readonly Finding[]) {
   const listedBefore = explainedBy(claims.flatMap(originsOf));
   // A waiver must name a suspect, and covers no failure that its finding did not have.
   const wasAllWaivable = origins.every(hasSuspect) && view.cases.filter(isFailedCase).every(({ id }) => listedBefore.has(id));
-  const isBlockedByWaived = waived.tests.some(({ testCase, standing }) => blocksRun(standing) && listed.has(testCase.id));
+  const isBlockedByWaived = waived.tests.some(({ judged, standing }) => blocksRun(standing) && listed.has(judged.id));
   const breaches = {
     'a waiver changes a finding': [...new Set([waived, earlier, expired])].some(
       (run) => !isEqual(contentOf(run.findings), contentOf(findings)),

@@ -37,12 +37,12 @@ function viewWith(view: RunView, cases: readonly JudgedCase[], observations: rea
 export function withOtherNodes(view: RunView, names: ReadonlyMap<string, string>): RunView {
   const checks = view.cases.map(({ test }) => test.check);
   const rank = ({ test }: JudgedCase): number => checks.indexOf(test.check) * 1000 - nodesOf(view).indexOf(test.node ?? '');
-  const cases = view.cases.map((testCase) => [rank(testCase), testCase] as const).toSorted(([a], [b]) => a - b);
+  const cases = view.cases.map((judged) => [rank(judged), judged] as const).toSorted(([a], [b]) => a - b);
   const cluster = { ...view.ctx.cluster, nodes: renamed(view.ctx.cluster.nodes.toReversed(), names) };
   const changed = viewWith(
     view,
     renamed(
-      cases.map(([, testCase]) => testCase),
+      cases.map(([, judged]) => judged),
       names,
     ),
     renamed([...view.responses.all()], names),
@@ -57,7 +57,7 @@ export function withoutPassingChats(view: RunView, node: string): RunView {
   const skipped = { status: 'not-evaluated', code: 'withheld', data: { because: 'budget' } } as const;
   return viewWith(
     view,
-    view.cases.map((testCase) => (isWithheld(testCase) ? { ...testCase, result: { ...testCase.result, ...skipped } } : testCase)),
+    view.cases.map((judged) => (isWithheld(judged) ? { ...judged, result: { ...judged.result, ...skipped } } : judged)),
     [...view.responses.all()].map((observation) =>
       keys.has(observation.question.key) && observation.question.kind === 'http' && observation.question.chat !== undefined
         ? { ...observation, outcome: { kind: 'withheld', because: 'budget', detail: '' } }
@@ -80,7 +80,7 @@ export function withFaultOnBoth(view: RunView, faulty: string, twin: string): Ru
   const all = [...view.responses.all()];
   return viewWith(
     view,
-    view.cases.map((testCase) => copies.get(testCase.id) ?? testCase),
+    view.cases.map((judged) => copies.get(judged.id) ?? judged),
     [...all.filter((observation) => !goesTo(twin)(observation)), ...renamed(all.filter(goesTo(faulty)), swap)],
   );
 }

@@ -64,13 +64,13 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
   // Checks cache shared work by context. A copy keeps the results of the complete run out of the replay.
   const ctx = { ...finalContext };
   const results = new Map<CaseId, TestResult>();
-  function* judge(check: Check, testCase: TestCase): Judging<void> {
-    results.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
+  function* judge(check: Check, test: TestCase): Judging<void> {
+    results.set(caseId(test), yield* judgeCase(check, test, ctx));
   }
   const drive = new CheckDriver();
-  for (const testCase of record.planned?.cells ?? []) {
-    const check = checks.find(({ id }) => id === testCase.check);
-    if (check !== undefined) drive.add(judge(check, testCase));
+  for (const test of record.planned?.cells ?? []) {
+    const check = checks.find(({ id }) => id === test.check);
+    if (check !== undefined) drive.add(judge(check, test));
   }
   const recorded = new Set(record.observations.map(({ question }) => question.key));
   const [arrived, lacking] = [new Map<string, Observation>(), new Map<string, Observation>()];

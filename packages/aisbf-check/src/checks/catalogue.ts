@@ -3,10 +3,10 @@ import type { StageOf } from '../engine/check.js';
 import { allChecks, checkById } from './registry.js';
 
 /** A user's own checks belong to `verify`. */
-export const stageOf: StageOf = (testCase) => checkById(testCase.check)?.stage?.(testCase) ?? 'verify';
+export const stageOf: StageOf = (test) => checkById(test.check)?.stage?.(test) ?? 'verify';
 
 export const checkCatalogue: CheckCatalogue = {
   builtInChecks: allChecks,
   stageOf,
-  usualCostOf: (testCase, ctx) => checkById(testCase.check)?.usualCost?.(testCase, ctx),
+  usualCostOf: (test, ctx) => checkById(test.check)?.usualCost?.(test, ctx),
 };

@@ -18,14 +18,14 @@ export const noRequests: Estimate = () => [];
 
 export const ifSpending =
   (estimate: Estimate): Estimate =>
-  (testCase, ctx) =>
-    isEffectAllowed(ctx, 'spends') ? estimate(testCase, ctx) : [];
+  (test, ctx) =>
+    isEffectAllowed(ctx, 'spends') ? estimate(test, ctx) : [];
 
 export const mayWrite = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
 
 export const readsIfChangesAllowed =
   (requests: number): Estimate =>
-  (_testCase, ctx) =>
+  (_test, ctx) =>
     mayWrite(ctx) && whyChangesAreForbidden(ctx) === undefined ? [costOfReads(requests)] : [];
 
 export const tokenProbeCost = (node: string | undefined, ctx: CheckContext): CostPart =>
@@ -48,12 +48,12 @@ export const endpointReadCost: Estimate = ({ node, part = '' }, ctx) => {
   return [tokenProbeCost(node, ctx), costOfReads(1, `${part} ${node}`)];
 };
 
-export const routeChatCost: Estimate = (testCase, ctx) => {
-  const { node, route } = testCase;
+export const routeChatCost: Estimate = (test, ctx) => {
+  const { node, route } = test;
   const model = ctx.contract.parseModel(routesOf(ctx).find(({ id }) => id === route)?.model ?? '');
   // Each provider of a rotation or an autoselect first gets a direct chat as a control.
   const needsControls = node !== undefined && model !== undefined && providerRoutingKind(model) !== 'direct';
-  return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
+  return [usualRouteChatCost(test), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
-export const routeTestCost: Estimate = (testCase, ctx) => [...routeChatCost(testCase, ctx), ...usualRouteMemberCost(ctx, testCase)];
+export const routeTestCost: Estimate = (test, ctx) => [...routeChatCost(test, ctx), ...usualRouteMemberCost(ctx, test)];

@@ -53,7 +53,7 @@ function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxReque
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];
   const failedProviders = new Set(
-    view.cases.filter((testCase) => isFailedCase(testCase) && isProviderCode(testCase.result.code)).flatMap(providersOf),
+    view.cases.filter((judged) => isFailedCase(judged) && isProviderCode(judged.result.code)).flatMap(providersOf),
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
   const requestCountOf = (judged: JudgedCase): number | undefined => {
@@ -67,7 +67,7 @@ function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxReque
     const mayChat = allow.includes('spends') && !providersOf(judged).some((provider) => failedProviders.has(provider));
     return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
-  const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));
+  const samples = observationsOf(unexplainedCasesOf(view, explained), (judged) => neededStores(view, judged));
   const candidates = samples.flatMap(({ test, observation }) => {
     const requestCount = requestCountOf(test);
     return requestCount === undefined || requestCount > maxRequests ? [] : [{ id: test.id, requestCount, observation }];

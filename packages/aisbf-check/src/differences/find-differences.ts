@@ -48,7 +48,7 @@ function decidingChatOf({ responses }: RunView, { result }: JudgedCase): HttpReq
 
 function candidatesFor({ tests, otherProviders = [] }: Failure, groups: readonly RequestGroup[], view: RunView): readonly Candidate[] {
   const ids = new Set(tests.map(({ id }) => id));
-  const chats = tests.flatMap((test) => decidingChatOf(view, test) ?? []);
+  const chats = tests.flatMap((judged) => decidingChatOf(view, judged) ?? []);
   const providers = new Set([...tests.flatMap(providersOf), ...chats.flatMap((chat) => chat.providers ?? [])]);
   const mayReachAnyProvider = chats.some((chat) => chat.providers === undefined);
   const isControl = ({ chat }: HttpRequest): boolean => {

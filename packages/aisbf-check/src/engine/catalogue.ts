@@ -6,5 +6,5 @@ export interface CheckCatalogue {
   readonly builtInChecks: readonly Check[];
   readonly stageOf: StageOf;
   /** Returns what a test case sends to a healthy cluster, or undefined if that is its upper bound. */
-  readonly usualCostOf: (testCase: TestCase, ctx: CheckContext) => readonly CostPart[] | undefined;
+  readonly usualCostOf: (test: TestCase, ctx: CheckContext) => readonly CostPart[] | undefined;
 }

@@ -54,9 +54,9 @@ function responsesWithSuffix(responses: Responses, suffix: string): Responses {
  * @param ctx the result of {@link contextForRepetition}; all test cases of a repetition need the same object to share cached results
  * @returns undefined if the test case cannot be repeated
  */
-export function* judgeAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {
+export function* judgeAgain(check: Check, test: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {
   const suffix = repeatSuffix(nth);
-  const generator = judgeCase(check, testCase, ctx);
+  const generator = judgeCase(check, test, ctx);
   if (ctx.specRound !== undefined) return yield* generator;
   let step = generator.next();
   while (step.done !== true) {

@@ -16,14 +16,14 @@ const wasCutOff = ({ outcome }: Observation): boolean =>
 export function withoutCancelled(cases: readonly JudgedCase[], { ended }: RunRecord, responses: Responses): readonly JudgedCase[] {
   const signal = ended?.interrupted ?? '';
   if (!SIGNAL_NAME.test(signal)) return cases;
-  const hasCutOffRequest = (testCase: JudgedCase): boolean => observationsOf(testCase, responses).some(wasCutOff);
+  const hasCutOffRequest = (judged: JudgedCase): boolean => observationsOf(judged, responses).some(wasCutOff);
   const cutOffChecks = new Set(cases.filter(hasCutOffRequest).map(({ test }) => test.check));
   // A test that compares nodes needs the responses of its check's other tests too.
   const lacksResponses = (judged: JudgedCase): boolean =>
     !isConclusive(judged) && (hasCode(judged, 'inconclusive') ? cutOffChecks.has(judged.test.check) : hasCutOffRequest(judged));
-  return cases.map((testCase) => {
-    if (!lacksResponses(testCase)) return testCase;
-    const result = notEvaluated('withheld', `the run was interrupted: ${signal}`, testCase.result.evidence, { because: 'interrupted' });
-    return { ...testCase, result };
+  return cases.map((judged) => {
+    if (!lacksResponses(judged)) return judged;
+    const result = notEvaluated('withheld', `the run was interrupted: ${signal}`, judged.result.evidence, { because: 'interrupted' });
+    return { ...judged, result };
   });
 }

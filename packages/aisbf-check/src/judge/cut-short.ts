@@ -8,7 +8,7 @@ const BECAUSE = 'out-of-time';
 export const wasCutShort = ({ result }: JudgedCase): boolean => result.data['because'] === BECAUSE;
 
 /** A delay counts only once further requests have confirmed it, and those may have been skipped. */
-const hasProvenFailure = (testCase: JudgedCase): boolean => testCase.result.status === 'fail' && !failedOnlyByTiming(testCase);
+const hasProvenFailure = (judged: JudgedCase): boolean => judged.result.status === 'fail' && !failedOnlyByTiming(judged);
 
 /** The clock of a busy node is read from the quick responses that only the watchers are likely to get. */
 const neededWatchers = ({ test, result }: JudgedCase, { started }: RunRecord): boolean =>
@@ -20,7 +20,6 @@ export function withoutCutShort(cases: readonly JudgedCase[], record: RunRecord)
   if (ended?.cutShort === undefined) return cases;
   const ids = new Set(ended.cutShort);
   const result = notApplicable('withheld', 'skipped to end before --timeout', [], { because: BECAUSE });
-  const isCut = (testCase: JudgedCase): boolean =>
-    (ids.has(testCase.id) && !hasProvenFailure(testCase)) || neededWatchers(testCase, record);
-  return cases.map((testCase) => (isCut(testCase) ? { ...testCase, result } : testCase));
+  const isCut = (judged: JudgedCase): boolean => (ids.has(judged.id) && !hasProvenFailure(judged)) || neededWatchers(judged, record);
+  return cases.map((judged) => (isCut(judged) ? { ...judged, result } : judged));
 }

@@ -17,9 +17,9 @@ const isGatewayError = ({ reading }: Exchange): boolean => reading.isFromGateway
 const servingNodeOf = ({ http }: Exchange): string | undefined => http?.servedBy?.node;
 
 /** Returns the node to which the declared proxy could not connect for this test case. */
-function unreachedNodeOf(testCase: JudgedCase, responses: Responses): string | undefined {
-  if (!hasCode(testCase, 'proxy-failed') || dataString(testCase, 'trouble') !== 'target-unreachable') return undefined;
-  const request = responses.get(testCase.result.evidence[0] ?? '')?.question;
+function unreachedNodeOf(judged: JudgedCase, responses: Responses): string | undefined {
+  if (!hasCode(judged, 'proxy-failed') || dataString(judged, 'trouble') !== 'target-unreachable') return undefined;
+  const request = responses.get(judged.result.evidence[0] ?? '')?.question;
   return (request?.kind === 'http' || request?.kind === 'tls') && request.to.kind === 'node' ? request.to.id : undefined;
 }
 
@@ -60,13 +60,13 @@ export function withLossesOfDownNodes(observations: readonly Observation[]): rea
 
 /** Fails the test cases of each node that neither the declared proxy nor the balancer reaches, as a run without a proxy would. */
 export function withNodesDownBehindProxy(cases: readonly JudgedCase[], responses: Responses): readonly JudgedCase[] {
-  if (cases.every((testCase) => unreachedNodeOf(testCase, responses) === undefined)) return cases;
+  if (cases.every((judged) => unreachedNodeOf(judged, responses) === undefined)) return cases;
   const downNodes = nodesLostToBalancer(httpExchanges(responses.all()));
-  return cases.map((testCase) => {
-    const node = unreachedNodeOf(testCase, responses);
-    if (node === undefined || !downNodes.includes(node)) return testCase;
-    const { evidence, factors } = testCase.result;
+  return cases.map((judged) => {
+    const node = unreachedNodeOf(judged, responses);
+    if (node === undefined || !downNodes.includes(node)) return judged;
+    const { evidence, factors } = judged.result;
     const failure = fail('no-answer', `neither the declared proxy nor the balancer reaches ${node}`, evidence, { class: 'proxy' });
-    return { ...testCase, result: { ...failure, ...omitUndefined({ factors }) } };
+    return { ...judged, result: { ...failure, ...omitUndefined({ factors }) } };
   });
 }

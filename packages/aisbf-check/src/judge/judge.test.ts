@@ -61,7 +61,7 @@ const recordOf = (observations: readonly Observation[]): RunRecord =>
   ).record;
 const judge = (record: RunRecord, checks: readonly Check[] = [health]) => judgeRecord(record, checks, () => contract);
 const results = (record: RunRecord, checks?: readonly Check[]) =>
-  judge(record, checks).cases.map((testCase) => [testCase.result.status, testCase.result.code]);
+  judge(record, checks).cases.map((judged) => [judged.result.status, judged.result.code]);
 
 const whole = recordOf([answered('north', 200), answered('south', 500), answered('east', 200)]);
 const { ended: _, ...killed } = recordOf([answered('north', 200), answered('south', 500)]);
@@ -126,7 +126,7 @@ describe('judging a record', () => {
     );
     const comparing: Check = {
       ...health,
-      *judge(_testCase, ctx) {
+      *judge(_test, ctx) {
         const seen = yield* all(ctx, undefined);
         return { status: 'pass', code: 'ok', reason: `${seen.length} nodes agree`, evidence: [], data: {} };
       },
@@ -142,7 +142,7 @@ describe('judging a record', () => {
     );
     const agreement: Check = {
       ...health,
-      *judge(_testCase, ctx) {
+      *judge(_test, ctx) {
         const observations = yield* all(ctx, undefined);
         const count = observations.filter(({ outcome }) => outcome.kind === 'answered').length;
         return { status: 'unknown', code: 'inconclusive', reason: `${count} nodes respond`, evidence: [], data: {} };

@@ -18,11 +18,11 @@ interface Part {
   readonly responses: Responses;
 }
 
-function withNewKeys(testCase: JudgedCase, newKeys: ReadonlyMap<string, string>): JudgedCase {
-  const { result } = testCase;
-  if (!result.evidence.some((key) => newKeys.has(key))) return testCase;
+function withNewKeys(judged: JudgedCase, newKeys: ReadonlyMap<string, string>): JudgedCase {
+  const { result } = judged;
+  if (!result.evidence.some((key) => newKeys.has(key))) return judged;
   const evidence = result.evidence.map((key) => newKeys.get(key) ?? key);
-  return { ...testCase, result: { ...result, evidence } };
+  return { ...judged, result: { ...result, evidence } };
 }
 
 /**
@@ -43,7 +43,7 @@ function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: r
         byKey.set(newKey, { ...observation, question: { ...observation.question, key: newKey } });
       }
     }
-    return newKeys.size === 0 ? part : { ...part, cases: part.cases.map((testCase) => withNewKeys(testCase, newKeys)) };
+    return newKeys.size === 0 ? part : { ...part, cases: part.cases.map((judged) => withNewKeys(judged, newKeys)) };
   });
   return { parts: rekeyedParts, responses: { get: (key) => byKey.get(key), all: () => byKey.values() } };
 }
@@ -61,7 +61,7 @@ function toVantageView(vantage: string, { cases, ...view }: RunView): VantageVie
 function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRecord): readonly JudgedCase[] {
   if (judged.length === 0) return cases;
   const resultsById = new Map(judged.map(({ cell: test, verdict: result }) => [test, result]));
-  return cases.map((testCase) => ({ ...testCase, result: resultsById.get(testCase.id) ?? testCase.result }));
+  return cases.map((judged) => ({ ...judged, result: resultsById.get(judged.id) ?? judged.result }));
 }
 
 export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonly RunView[]): RunView {

@@ -13,9 +13,9 @@ import type { JudgedCase } from './run-view.js';
 
 const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
 
-function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
+function judgeRepetition(check: Check, test: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
-    const { value, missing } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSentPlaceholder);
+    const { value, missing } = replay(judgeAgain(check, test, ctx, nth), responses, notSentPlaceholder);
     if (value === undefined || missing > 0) return [];
     return isConclusive(value) ? [value] : [];
   } catch {
@@ -29,23 +29,23 @@ export function repeatsOf(
   { repeated = [] }: RunRecord,
   ctx: CheckContext,
   responses: Responses,
-): (check: Check, testCase: TestCase) => readonly TestResult[] {
+): (check: Check, test: TestCase) => readonly TestResult[] {
   const repetitions = repeated.map(({ nth, cells: cases, unchanged }) => ({
     nth,
     caseIds: new Set(cases),
     ctx: contextForRepetition(ctx, nth, unchanged),
   }));
-  return (check, testCase) =>
+  return (check, test) =>
     repetitions
-      .filter((repetition) => repetition.caseIds.has(caseId(testCase)))
-      .flatMap((repetition) => judgeRepetition(check, testCase, repetition.ctx, repetition.nth, responses));
+      .filter((repetition) => repetition.caseIds.has(caseId(test)))
+      .flatMap((repetition) => judgeRepetition(check, test, repetition.ctx, repetition.nth, responses));
 }
 
 /** A member that both passed and failed shows that answers vary, and then no member stands out. */
-function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]): TestResult['data'] {
+function comparisonOfMembers(judged: JudgedCase, rounds: readonly TestResult[]): TestResult['data'] {
   if (rounds.length === 0) return {};
   const membersIn = (list: 'passingMembers' | 'failingMembers') =>
-    uniq(rounds.flatMap((result) => dataStrings({ ...testCase, result }, list)));
+    uniq(rounds.flatMap((result) => dataStrings({ ...judged, result }, list)));
   const [passingMembers, failingMembers] = [membersIn('passingMembers'), membersIn('failingMembers')];
   return {
     memberErrors: rounds[0]?.data['memberErrors'] ?? {},
@@ -55,15 +55,15 @@ function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]
 }
 
 /** The test case passes only if every attempt passed. */
-export function withRepeats(testCase: JudgedCase, results: readonly TestResult[]): JudgedCase {
-  if (results.length === 0 || !isConclusive(testCase.result)) return testCase;
+export function withRepeats(judged: JudgedCase, results: readonly TestResult[]): JudgedCase {
+  if (results.length === 0 || !isConclusive(judged.result)) return judged;
   // A chat that went to the members of its route is no further attempt.
   const [onMembers, repeats] = partition(results, ({ data }) => 'passingMembers' in data);
-  const failures = [testCase.result, ...repeats].filter(({ status }) => status === 'fail');
-  const result = failures[0] ?? testCase.result;
+  const failures = [judged.result, ...repeats].filter(({ status }) => status === 'fail');
+  const result = failures[0] ?? judged.result;
   return {
-    ...testCase,
-    result: { ...result, data: { ...result.data, ...comparisonOfMembers(testCase, onMembers) } },
+    ...judged,
+    result: { ...result, data: { ...result.data, ...comparisonOfMembers(judged, onMembers) } },
     ...(repeats.length > 0 && { repeats, attempts: { failed: failures.length, of: repeats.length + 1 } }),
   };
 }

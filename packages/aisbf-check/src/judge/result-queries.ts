@@ -27,30 +27,30 @@ export type ResultCode = BuiltInKind['code'] | ProbeCode;
 export type DataField = Names<Data>;
 export type DataValue<Name extends DataField> = ValueOf<Data, Name>;
 
-export const hasDataField = (testCase: JudgedCase, name: DataField): boolean => (testCase.result.data[name] ?? null) !== null;
+export const hasDataField = (judged: JudgedCase, name: DataField): boolean => (judged.result.data[name] ?? null) !== null;
 
-export const dataFieldIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
-  values.some((value) => value === testCase.result.data[name]);
+export const dataFieldIs = <Name extends DataField>(judged: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
+  values.some((value) => value === judged.result.data[name]);
 
-export const dataString = (testCase: JudgedCase, name: Field<string>): string | undefined => {
-  const value = testCase.result.data[name];
+export const dataString = (judged: JudgedCase, name: Field<string>): string | undefined => {
+  const value = judged.result.data[name];
   return typeof value === 'string' ? value : undefined;
 };
 
-export const dataNumber = (testCase: JudgedCase, name: Field<number>): number => {
-  const value = testCase.result.data[name];
+export const dataNumber = (judged: JudgedCase, name: Field<number>): number => {
+  const value = judged.result.data[name];
   return typeof value === 'number' ? value : 0;
 };
 
-export const dataFlag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.result.data[name] === true;
+export const dataFlag = (judged: JudgedCase, name: Field<boolean>): boolean => judged.result.data[name] === true;
 
-export const dataStrings = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
-  const value = testCase.result.data[name];
+export const dataStrings = (judged: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
+  const value = judged.result.data[name];
   return isJsonList(value) ? value.filter((item) => typeof item === 'string') : [];
 };
 
-export const dataObject = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
-  const value = testCase.result.data[name];
+export const dataObject = (judged: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
+  const value = judged.result.data[name];
   return isJsonObject(value) ? value : {};
 };
 
@@ -59,11 +59,10 @@ export const numberAtKey = (value: Json | undefined, key: string): number => {
   return typeof found === 'number' ? found : 0;
 };
 
-export const isFailedCase = (testCase: JudgedCase): boolean => testCase.result.status === 'fail';
-export const isPassedCase = (testCase: JudgedCase): boolean => testCase.result.status === 'pass';
-export const isConclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isPassedCase(testCase);
-export const didNotPass = (testCase: JudgedCase): boolean =>
-  testCase.result.status !== 'pass' && testCase.result.status !== 'not-applicable';
+export const isFailedCase = (judged: JudgedCase): boolean => judged.result.status === 'fail';
+export const isPassedCase = (judged: JudgedCase): boolean => judged.result.status === 'pass';
+export const isConclusive = (judged: JudgedCase): boolean => isFailedCase(judged) || isPassedCase(judged);
+export const didNotPass = (judged: JudgedCase): boolean => judged.result.status !== 'pass' && judged.result.status !== 'not-applicable';
 
 export const isOfCheck = ({ test }: JudgedCase, ...checks: readonly CheckId[]): boolean => checks.some((check) => check === test.check);
 
@@ -71,33 +70,32 @@ export const isOfCheck = ({ test }: JudgedCase, ...checks: readonly CheckId[]): 
 const hasCodeAmong = ({ result }: JudgedCase, codes: readonly string[]): boolean => codes.includes(result.code);
 
 /** True if the result has one of these codes, whether it failed or was inconclusive. */
-export const hasCode = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean => hasCodeAmong(testCase, codes);
+export const hasCode = (judged: JudgedCase, ...codes: readonly ResultCode[]): boolean => hasCodeAmong(judged, codes);
 
-export const failedWith = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean =>
-  isFailedCase(testCase) && hasCodeAmong(testCase, codes);
+export const failedWith = (judged: JudgedCase, ...codes: readonly ResultCode[]): boolean =>
+  isFailedCase(judged) && hasCodeAmong(judged, codes);
 
-export const failsWithSameCode = (testCase: JudgedCase, other: JudgedCase): boolean =>
-  isFailedCase(testCase) && testCase.result.code === other.result.code;
+export const failsWithSameCode = (judged: JudgedCase, other: JudgedCase): boolean =>
+  isFailedCase(judged) && judged.result.code === other.result.code;
 
 /** {@link failedWith} as a predicate for `filter` and `some`. */
 export const failsWith =
   (...codes: readonly ResultCode[]) =>
-  (testCase: JudgedCase): boolean =>
-    failedWith(testCase, ...codes);
+  (judged: JudgedCase): boolean =>
+    failedWith(judged, ...codes);
 
-export const hasErrorClass = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
-  dataFieldIs(testCase, 'class', ...classes);
+export const hasErrorClass = (judged: JudgedCase, ...classes: readonly ErrorClass[]): boolean => dataFieldIs(judged, 'class', ...classes);
 
-export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataFieldIs(testCase, 'refusal', ...refusals);
+export const hasRefusal = (judged: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataFieldIs(judged, 'refusal', ...refusals);
 
-export const wasRejectedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
-  failedWith(testCase, 'refused') && hasRefusal(testCase, ...refusals);
+export const wasRejectedAs = (judged: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
+  failedWith(judged, 'refused') && hasRefusal(judged, ...refusals);
 
 /** True for a server error whose sender (`basis.author`) is the node or a store that the node needs, and not a provider. */
-export const isNodesOwnError = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'internal-error', 'unexpected-status') &&
-  testCase.basis?.status === 500 &&
-  ['node', 'store', 'unknown'].includes(testCase.basis.author);
+export const isNodesOwnError = (judged: JudgedCase): boolean =>
+  failedWith(judged, 'internal-error', 'unexpected-status') &&
+  judged.basis?.status === 500 &&
+  ['node', 'store', 'unknown'].includes(judged.basis.author);
 
 /** Groups items like `groupBy`, but into a map, and without those whose key is undefined. */
 export function mapByKnownKey<T>(items: readonly T[], keyOf: (item: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
@@ -169,8 +167,8 @@ function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase
   );
   if (overLimit.length === 0) return matrixChats;
   // The list is reversed so that the first exceeded limit of a chat wins.
-  const overLimitByChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
-  return matrixChats.map((testCase) => (isPassedCase(testCase) ? (overLimitByChat.get(chatKey(testCase)) ?? testCase) : testCase));
+  const overLimitByChat = new Map(overLimit.toReversed().map((judged) => [chatKey(judged), judged]));
+  return matrixChats.map((judged) => (isPassedCase(judged) ? (overLimitByChat.get(chatKey(judged)) ?? judged) : judged));
 }
 
 export const directChats = memoizePerObject((view: RunView) => chats(view, 'direct'));
@@ -201,8 +199,8 @@ export const balancerReachCases = (view: RunView): readonly JudgedCase[] =>
 export const tokenAcceptanceCases = (view: RunView): readonly JudgedCase[] =>
   casesOfCheck(view, 'identities').filter((judged) => judged.test.part === 'accepted');
 
-export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
-  directChatsByIdentityAndRoute(view).get(identityAndRouteKey(testCase)) ?? [];
+export const sameChatOnEachNode = (view: RunView, judged: JudgedCase): readonly JudgedCase[] =>
+  directChatsByIdentityAndRoute(view).get(identityAndRouteKey(judged)) ?? [];
 
 /** Returns the node that served the test case, if the test case or the balancer's header names it. */
 export const servingNodeOf = (judged: JudgedCase): string | undefined =>
@@ -212,15 +210,15 @@ export const servingNodeOf = (judged: JudgedCase): string | undefined =>
 export const withoutInnerRoutes = (providers: readonly string[]): readonly string[] => providers.filter((one) => !isNestedRoute(one));
 
 /** Returns every provider that a test case may have reached. If the route's providers are unknown, it returns those named in the response. */
-export const providersOf = (testCase: JudgedCase): readonly string[] => {
-  const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
+export const providersOf = (judged: JudgedCase): readonly string[] => {
+  const provider = judged.factors.provider ?? dataString(judged, 'provider');
   if (provider !== undefined) return [provider];
-  const candidates = withoutInnerRoutes(testCase.factors.candidates ?? dataStrings(testCase, 'candidates'));
+  const candidates = withoutInnerRoutes(judged.factors.candidates ?? dataStrings(judged, 'candidates'));
   if (candidates.length > 0) return candidates;
-  const served = dataString(testCase, 'servedProvider');
+  const served = dataString(judged, 'servedProvider');
   return uniq([
     ...(served === undefined ? [] : [served]),
-    ...dataStrings(testCase, 'failedProviders'),
-    ...dataStrings(testCase, 'skippedProviders'),
+    ...dataStrings(judged, 'failedProviders'),
+    ...dataStrings(judged, 'skippedProviders'),
   ]);
 };

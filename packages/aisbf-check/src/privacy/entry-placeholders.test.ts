@@ -24,7 +24,7 @@ const behindFailingBalancer = (more: Situation = {}) =>
   });
 
 const commandsOf = ({ document, view }: Assessment): string =>
-  [...document.findings.map(({ next }) => next), ...view.cases.map((testCase) => repeatCommand(testCase, view))].join('\n');
+  [...document.findings.map(({ next }) => next), ...view.cases.map((judged) => repeatCommand(judged, view))].join('\n');
 
 test.for([
   ['specs', {}],

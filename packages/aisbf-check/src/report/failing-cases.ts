@@ -37,9 +37,9 @@ function groupLines({ first, members }: CaseGroup, { style, width }: CasesOption
   ];
 }
 
-function commandLines(testCase: JudgedCase, view: RunView, style: Style): readonly string[] {
-  const command = repeatCommand(testCase, view);
-  const observations = testCase.result.evidence.map((key) => view.responses.get(key));
+function commandLines(judged: JudgedCase, view: RunView, style: Style): readonly string[] {
+  const command = repeatCommand(judged, view);
+  const observations = judged.result.evidence.map((key) => view.responses.get(key));
   const tracedRequest = observations.find((observation) => observation?.traceparent !== undefined);
   return [
     // The command is never wrapped, so that it can be copied.
@@ -56,7 +56,7 @@ function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCa
     ...(failed.length > 0 ? [`${plural(failed.length, 'test')} failed (${MARKS.fail})`] : []),
     ...(unknown.length > 0 ? [`${unknown.length} inconclusive (${MARKS.unknown})`] : []),
   ];
-  return { cases: [...failed, ...unknown].filter((testCase) => !isSpecCase(testCase)), counts: counts.join(', ') };
+  return { cases: [...failed, ...unknown].filter((judged) => !isSpecCase(judged)), counts: counts.join(', ') };
 }
 
 export function renderFailingCases(view: RunView, options: CasesOptions): string {

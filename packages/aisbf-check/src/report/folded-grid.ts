@@ -6,13 +6,9 @@ import { lacksSettingOrPermission } from './additions.js';
 import type { Document } from './document.js';
 import { columnOf, finishGrid, type Grid, gridMarkOf, leavesNodeUntested, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
 
-const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.result.status === 'unknown';
+const isFailedOrInconclusive = (judged: JudgedCase): boolean => isFailedCase(judged) || judged.result.status === 'unknown';
 
-function worstNames(
-  testCases: readonly JudgedCase[],
-  nameOf: (testCase: JudgedCase) => string | undefined,
-  max: number,
-): readonly string[] {
+function worstNames(testCases: readonly JudgedCase[], nameOf: (judged: JudgedCase) => string | undefined, max: number): readonly string[] {
   return [...mapByKnownKey(testCases.filter(isFailedOrInconclusive), nameOf)]
     .map(([name, cases]) => ({ name, failures: cases.filter(isFailedCase).length }))
     .sort((a, b) => b.failures - a.failures)
@@ -36,7 +32,7 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
 export function foldedGrid(view: RunView, document: Document, maxRows: number, maxNodes: number): Grid {
   // Test cases that only lack a setting or a permission are reported elsewhere.
   const testCases = view.cases.filter(
-    (testCase) => leavesNodeUntested(testCase) || (testCase.result.status !== 'not-applicable' && !lacksSettingOrPermission(testCase)),
+    (judged) => leavesNodeUntested(judged) || (judged.result.status !== 'not-applicable' && !lacksSettingOrPermission(judged)),
   );
   const suspects = suspectColumnsOf(view, document);
   const usedColumns = new Set([...testCases.map(columnOf), ...suspects]);
@@ -52,8 +48,8 @@ export function foldedGrid(view: RunView, document: Document, maxRows: number, m
   const rowLabels = foldLabels([...new Set(testCases.map(checkOf))], keptChecks, 'check');
 
   const columns = [...new Set(columnLabels.values()), ...SHARED_COLUMNS.filter((column) => usedColumns.has(column))];
-  const columnLabelOf = (testCase: JudgedCase): string => columnLabels.get(columnOf(testCase)) ?? columnOf(testCase);
-  const byRow = mapByKnownKey(testCases, (testCase) => rowLabels.get(checkOf(testCase)));
+  const columnLabelOf = (judged: JudgedCase): string => columnLabels.get(columnOf(judged)) ?? columnOf(judged);
+  const byRow = mapByKnownKey(testCases, (judged) => rowLabels.get(checkOf(judged)));
   const rows = [...new Set(rowLabels.values())].map((rowLabel) => {
     const byColumn = mapByKnownKey(byRow.get(rowLabel) ?? [], columnLabelOf);
     return { check: rowLabel, marks: columns.map((column) => gridMarkOf(view, byColumn.get(column) ?? [], document)) };

@@ -66,7 +66,7 @@ function isOutvotedButRight(view: RunView, judged: JudgedCase, { findings }: Doc
 
 /** Crosses point to the broken nodes, so the only node that is right gets none for differing from them. */
 export function gridMarkOf(view: RunView, cases: readonly JudgedCase[], document: Document | undefined): GridMark | undefined {
-  const [outvoted, others] = partition(cases, (testCase) => document !== undefined && isOutvotedButRight(view, testCase, document));
+  const [outvoted, others] = partition(cases, (judged) => document !== undefined && isOutvotedButRight(view, judged, document));
   const mark = markOf(others);
   if (outvoted.length === 0) return mark;
   const note = `${outvoted.length} outvoted`;

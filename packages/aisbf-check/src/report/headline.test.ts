@@ -15,9 +15,9 @@ const WHOLE: Partial<Cluster> = { identities, mysql: { url: secret, writeUrl: se
 const green = judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine');
 const routeGreen = judged({ check: 'route-matrix', node: 'n1', route: 'chat' }, 'pass', 'fine');
 type Judged = typeof green;
-const withResult = (testCase: Judged, result: Partial<Judged['result']>): Judged => ({
-  ...testCase,
-  result: { ...testCase.result, ...result },
+const withResult = (judged: Judged, result: Partial<Judged['result']>): Judged => ({
+  ...judged,
+  result: { ...judged.result, ...result },
 });
 
 const checks = [
@@ -163,8 +163,8 @@ describe('exit code 2 names the check, why, and what to do', () => {
       { require: ['shared-cache'] },
       'no route is declared; add routes: ["autoselect/chat-default"]). Add that line to the cluster file, or remove shared-cache from require.',
     ],
-  ])('%s', (_name, testCase, cluster, text) => {
-    const line = lineOf([green, testCase], { cluster });
+  ])('%s', (_name, judged, cluster, text) => {
+    const line = lineOf([green, judged], { cluster });
     expect(line).toMatch(/^INCONCLUSIVE {2}The required check "shared-cache" has no result /);
     expect(line).toContain(text);
     expect(line).toContain('1 test passed in 1 of 3 checks');

@@ -32,23 +32,23 @@ const failureFactsOf = memoizePerObject((view: RunView) => new Set(failedTestsOf
 /** The reasons of these expectations hold nothing of what the model wrote. */
 const EXPECTATIONS_WITHOUT_TEXT: readonly string[] = ['finishReason', 'maxTokens'];
 
-function lineWithReply(view: RunView, test: JudgedCase): string {
-  const lacksText = EXPECTATIONS_WITHOUT_TEXT.includes(failedAssertionOf(view, test)?.kind ?? '');
-  const text = lacksText ? decisiveReply(view, test)?.text : undefined;
-  return text === undefined ? failureFact(test) : `${failureFact(test)}; the reply was ${quote(text)}`;
+function lineWithReply(view: RunView, judged: JudgedCase): string {
+  const lacksText = EXPECTATIONS_WITHOUT_TEXT.includes(failedAssertionOf(view, judged)?.kind ?? '');
+  const text = lacksText ? decisiveReply(view, judged)?.text : undefined;
+  return text === undefined ? failureFact(judged) : `${failureFact(judged)}; the reply was ${quote(text)}`;
 }
 
 const wrongRepliesByFact = memoizePerObject((view: RunView) =>
   mapByKnownKey(
-    failedTestsOf(view).filter((test) => hasWrongContent(view, test)),
+    failedTestsOf(view).filter((judged) => hasWrongContent(view, judged)),
     failureFact,
   ),
 );
 
 /** Returns a line of evidence that shows a wrong reply. No comparison shows one, because it holds no text of a reply. */
 export function wrongReplyIn({ evidence }: Finding, view: RunView): string | undefined {
-  const [test] = evidence.facts.flatMap((fact) => wrongRepliesByFact(view).get(fact) ?? []);
-  return test && lineWithReply(view, test);
+  const [judged] = evidence.facts.flatMap((fact) => wrongRepliesByFact(view).get(fact) ?? []);
+  return judged && lineWithReply(view, judged);
 }
 
 /** The line with a wrong reply, or with a response that no comparison shows, becomes the quote. So it stays when the evidence is cut. */

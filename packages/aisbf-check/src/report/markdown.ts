@@ -117,7 +117,7 @@ function renderUntestedChecks({ checks }: Document): string {
 
 function renderFailedCases(view: RunView): string {
   // Specs have a section of their own.
-  const cases = view.cases.filter((testCase) => !isSpecCase(testCase));
+  const cases = view.cases.filter((judged) => !isSpecCase(judged));
   const failed = cases.filter(({ result }) => result.status === 'fail');
   const unknown = cases.filter(({ result }) => result.status === 'unknown');
   const groups = groupSimilarCases([...failed, ...unknown], /* all */ false);

@@ -122,12 +122,12 @@ function registerTestCases({ document, view }: Assessment, registers: Registers)
     help: 'Duration of the probe that decided a test.',
     ...options,
   });
-  for (const testCase of view.cases) {
-    const { status } = testCase.result;
+  for (const judged of view.cases) {
+    const { status } = judged.result;
     if (status !== 'pass' && status !== 'fail') continue;
-    const labels = caseLabels(document.cluster, testCase);
+    const labels = caseLabels(document.cluster, judged);
     passed.set(labels, status === 'pass' ? 1 : 0);
-    const decisive = decisiveProbeOf(testCase, view);
+    const decisive = decisiveProbeOf(judged, view);
     if (decisive !== undefined) seconds.set({ ...labels, route: labels.route || routeOfChat(decisive) }, decisive.durationMs / 1000);
   }
 }

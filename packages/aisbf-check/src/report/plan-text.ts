@@ -48,8 +48,8 @@ function testCountsOf(cases: PlannedCases): { readonly first: string; readonly l
 }
 
 function costText(cases: PlannedCases, showsBound: boolean): string {
-  const requests = sum(cases.map((testCase) => testCase.requests));
-  const completions = sum(cases.map((testCase) => testCase.completions));
+  const requests = sum(cases.map((test) => test.requests));
+  const completions = sum(cases.map((test) => test.completions));
   const chatsText = completions === 0 ? '' : `, ${plural(completions, 'chat')}`;
   const count = testCountsOf(cases).first.padEnd(CASE_COUNT_WIDTH);
   if (showsBound && requests > 0) return `${count} at most ${plural(requests, 'request')}${chatsText}; usually ${rangeText(cases)}`;

@@ -38,7 +38,7 @@ const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
 
 function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
-  const casesWithResult = casesOfCheck(view, 'route-matrix').filter((testCase) => isConclusive(testCase));
+  const casesWithResult = casesOfCheck(view, 'route-matrix').filter((judged) => isConclusive(judged));
   return casesWithResult.some(({ test }) => test.entry === entry && routes.has(test.route));
 }
 

@@ -30,7 +30,7 @@ export function renderSkipped(view: RunView, { verdict, inconclusive }: Document
   // Other sections already list 3 kinds of skip: those for a missing setting or permission, specs, and inconclusive
   // checks.
   const unreported = skipped
-    .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
+    .filter((judged) => !lacksSettingOrPermission(judged) && !isSpecCase(judged))
     .filter(({ test }) => !inconclusive.some(({ check }) => check === test.check));
   const [firstCheck, ...otherChecks] = mapByKnownKey(unreported, ({ test }) => test.check).keys();
   if (firstCheck === undefined) return '';

@@ -39,9 +39,9 @@ describe('the terminal report', () => {
   });
 
   test('names the tests that passed only on a retry', () => {
-    const [one, two] = [health('n1', true), health('n2', true)].map((testCase) => ({
-      ...testCase,
-      result: { ...testCase.result, flaky: true },
+    const [one, two] = [health('n1', true), health('n2', true)].map((judged) => ({
+      ...judged,
+      result: { ...judged.result, flaky: true },
     }));
     const view = viewOf([one ?? health('n1', true), two ?? health('n2', true)], observations);
     const own = { ...options, checks: [aCheck('node-health')] };

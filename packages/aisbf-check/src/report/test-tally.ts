@@ -31,7 +31,7 @@ export class TestTally {
   /** The key is the name of a spec or of a short form. */
   readonly specs = new Map<string, CaseGroup>();
   readonly #tests = new Map<string, CaseGroup>();
-  readonly #groupsOfOpenCase = new Map<CaseId, { readonly test: CaseGroup; readonly spec: CaseGroup | undefined }>();
+  readonly #groupsOfOpenCase = new Map<CaseId, { readonly shown: CaseGroup; readonly spec: CaseGroup | undefined }>();
   readonly #known = new Set<CaseId>();
   readonly #endedTests = new Set<CaseGroup>();
   readonly #failedTests = new Set<CaseGroup>();
@@ -39,32 +39,32 @@ export class TestTally {
   constructor(readonly options: TallyOptions = {}) {}
 
   planned(cluster: Cluster, testCases: readonly TestCase[]): void {
-    for (const testCase of testCases) {
-      const id = caseId(testCase);
+    for (const test of testCases) {
+      const id = caseId(test);
       if (this.#known.has(id)) continue;
       this.#known.add(id);
-      const name = declaredSpecNameOf(cluster, testCase);
-      const test = addPlanned(this.#tests, this.options.groupsChecks && name === undefined ? testCase.check : id);
-      this.#endedTests.delete(test);
-      this.#groupsOfOpenCase.set(id, { test, spec: name === undefined ? undefined : addPlanned(this.specs, name) });
+      const name = declaredSpecNameOf(cluster, test);
+      const shown = addPlanned(this.#tests, this.options.groupsChecks && name === undefined ? test.check : id);
+      this.#endedTests.delete(shown);
+      this.#groupsOfOpenCase.set(id, { shown, spec: name === undefined ? undefined : addPlanned(this.specs, name) });
     }
     this.options.onChange?.();
   }
 
   /** A quick run may judge a test case twice. Its first result counts. */
-  ended(testCase: TestCase, status: ResultStatus): void {
-    const id = caseId(testCase);
-    const { test, spec } = this.#groupsOfOpenCase.get(id) ?? {};
-    if (test === undefined) return;
+  ended(test: TestCase, status: ResultStatus): void {
+    const id = caseId(test);
+    const { shown, spec } = this.#groupsOfOpenCase.get(id) ?? {};
+    if (shown === undefined) return;
     this.#groupsOfOpenCase.delete(id);
-    for (const group of spec === undefined ? [test] : [test, spec]) {
+    for (const group of spec === undefined ? [shown] : [shown, spec]) {
       group.ended += 1;
       if (status === 'pass') group.passed += 1;
-      if (status === 'fail') group.failed.push(testCase);
+      if (status === 'fail') group.failed.push(test);
     }
-    if (test.ended === test.planned) this.#endedTests.add(test);
+    if (shown.ended === shown.planned) this.#endedTests.add(shown);
     // The diagnosis withdraws some failures of built-in checks, so those show only as findings.
-    if (status === 'fail' && spec !== undefined) this.#failedTests.add(test);
+    if (status === 'fail' && spec !== undefined) this.#failedTests.add(shown);
     this.options.onChange?.();
   }
 

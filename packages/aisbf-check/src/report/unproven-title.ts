@@ -12,12 +12,12 @@ const lacksResult = (check: Check, judged: JudgedCase): boolean =>
 function reasonOf(view: RunView, check: Check): string | undefined {
   const testCases = casesOfCheck(view, check.id);
   const byReason = mapByKnownKey(
-    testCases.filter((testCase) => lacksResult(check, testCase)),
+    testCases.filter((judged) => lacksResult(check, judged)),
     ({ result }) => result.reason,
   );
   const [commonest] = [...byReason].sort(([, a], [, b]) => b.length - a.length);
   if (commonest !== undefined) return commonest[0];
-  const leftOut = view.record.planned?.leftOut?.filter((testCase) => testCase.check === check.id) ?? [];
+  const leftOut = view.record.planned?.leftOut?.filter((test) => test.check === check.id) ?? [];
   if (leftOut.length > 0) return `--quick skipped ${leftOut.length} of its tests`;
   return testCases.length === 0 ? undefined : check.untested?.(view.ctx);
 }

@@ -5,6 +5,6 @@ export function onlyCases(checks: readonly Check[], wanted: ReadonlySet<CaseId>)
   const hasWantedCase = (check: Check): boolean => [...wanted].some((id) => id.startsWith(`${check.id}/`));
   return checks.filter(hasWantedCase).map((check) => ({
     ...check,
-    cells: (ctx) => check.cells(ctx).filter((testCase) => wanted.has(caseId(testCase))),
+    cells: (ctx) => check.cells(ctx).filter((test) => wanted.has(caseId(test))),
   }));
 }

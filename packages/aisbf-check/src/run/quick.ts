@@ -46,7 +46,7 @@ const allLeftOut = ({ record }: RunView): readonly string[] => record.planned?.l
 /** Returns the audits whose subject is the kind of request that failed. The stage `verify` has no control for such a request. */
 function auditsOfRequests(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
   const failed = cases.filter(isFailedCase);
-  const exchanges = httpExchanges(failed.flatMap((testCase) => observationsOf(testCase, view.responses)));
+  const exchanges = httpExchanges(failed.flatMap((judged) => observationsOf(judged, view.responses)));
   const expectsRefusal = ({ test }: JudgedCase): boolean => specOf(view.ctx.cluster, test)?.steps.some(expectedRejectionOf) === true;
   const audits: Readonly<Record<string, boolean>> = {
     streaming: exchanges.some(({ request }) => request.chat?.stream === true),
@@ -77,11 +77,11 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
   if (isOfBuiltInChecks && culprits.length === 0) return allLeftOut(view);
   if (isOfBuiltInChecks && cause.isCorrelation === true) return [...WATCH_TESTS, 'auth-matrix'];
   if (cause.isGeneral === true || SYMPTOMS.includes(id)) return WATCH_TESTS;
-  const hasLostEntries = layer === 'cache' && !cases.some((testCase) => hasCode(testCase, 'store-unreachable'));
+  const hasLostEntries = layer === 'cache' && !cases.some((judged) => hasCode(judged, 'store-unreachable'));
   // One failed call cannot tell a node's link from a provider that fails some calls.
   const suspects = [...culprits, ...cause.finding.rivals.flat()];
   const isLink = ['node', 'provider'].every((kind) => suspects.some(({ factor }) => factor === kind));
-  if (isLink || cases.some((testCase) => isRejectedOnlySometimes(view, testCase))) return [...NODE_TESTS, ...auditsOfRequests(view, cases)];
+  if (isLink || cases.some((judged) => isRejectedOnlySometimes(view, judged))) return [...NODE_TESTS, ...auditsOfRequests(view, cases)];
   if (hasClearSuspect(cause) && likely === undefined && !hasLostEntries) return undefined;
   const ofLayer = layer === null ? [] : TESTS_OF_LAYER[layer];
   // The watcher of a node also repeats the calls that fail only sometimes.
@@ -94,8 +94,8 @@ function needsControls(view: RunView, doubtful: readonly JudgedCase[]): boolean 
   const chats = httpExchanges(view.responses.all()).filter(
     ({ request }) => request.chat !== undefined && !request.step?.mayFailProvider && !request.testsMember,
   );
-  const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.result.flaky === true);
-  const lateKeys = new Set(late.flatMap((testCase) => observationsOf(testCase, view.responses)).map(({ question }) => question.key));
+  const late = doubtful.filter((judged) => isTimingFailure(judged) || judged.result.flaky === true);
+  const lateKeys = new Set(late.flatMap((judged) => observationsOf(judged, view.responses)).map(({ question }) => question.key));
   return chats.some(({ request, http, lost = '', reading: { meaning } }) => {
     const hasFailed = http !== undefined && meaning.code !== 'completed' && (meaning.reachedProvider || meaning.code === 'in-cooldown');
     return hasFailed || isTimeout(lost) || meaning.failedOver === true || lateKeys.has(request.key);

@@ -22,6 +22,6 @@ export function reusableResults(
   const areBuiltIn = checks.every((check) => allChecks.includes(check));
   const hasNoFailures = [...results.values()].every(({ status }) => status !== 'fail' && status !== 'unknown');
   // A captured secret may have changed the record after a result was computed.
-  if (planned?.cells.some((testCase) => capturesSecret(started.cluster, testCase))) return new Map();
+  if (planned?.cells.some((test) => capturesSecret(started.cluster, test))) return new Map();
   return isComplete && areBuiltIn && hasNoFailures ? results : new Map();
 }

@@ -14,8 +14,8 @@ import { accessThatShows, areTestedAgain, passedTests, type TestsOnNodes, testsT
 const onClone = once(() => assessOnItsDay(stored('node-on-other-database-server@aisbf-3'), allChecks));
 const PASSED = pass('it works', []);
 
-function withResults(run: Assessment, resultOf: (testCase: JudgedCase) => Partial<TestResult>): Assessment {
-  const cases = run.view.cases.map((testCase) => ({ ...testCase, result: { ...testCase.result, ...resultOf(testCase) } }));
+function withResults(run: Assessment, resultOf: (judged: JudgedCase) => Partial<TestResult>): Assessment {
+  const cases = run.view.cases.map((judged) => ({ ...judged, result: { ...judged.result, ...resultOf(judged) } }));
   return { ...run, view: { ...run.view, cases } };
 }
 

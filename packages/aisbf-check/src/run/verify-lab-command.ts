@@ -29,13 +29,13 @@ function gateCommand(run: Assessment, file: string, isAnonymous: boolean): strin
   const failing = document.findings.filter((finding) => failsRun(finding));
   const byFinding = (failing.length > 0 ? failing : document.findings).map((finding) => casesThatShow(finding, run));
   const specNameOf = ({ test }: JudgedCase): string | undefined => declaredSpecNameOf(view.ctx.cluster, test);
-  const isOfSpec = (testCase: JudgedCase): boolean => specNameOf(testCase) !== undefined;
+  const isOfSpec = (judged: JudgedCase): boolean => specNameOf(judged) !== undefined;
   const areSpecsEnough = byFinding.every((cases) => cases.length === 0 || (!isAnonymous && cases.some(isOfSpec)));
   const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
   const selection = areSpecsEnough
-    ? uniq(cases.flatMap((testCase) => specNameOf(testCase) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
+    ? uniq(cases.flatMap((judged) => specNameOf(judged) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
     : ['--check', shellQuote(uniq(cases.map(({ test }) => test.check)).join(','))];
-  const needed = cases.flatMap((testCase) => effectsNeededBy(testCase, view));
+  const needed = cases.flatMap((judged) => effectsNeededBy(judged, view));
   const allow = (['spends', 'mutates'] as const).filter((effect) => needed.includes(effect));
   return toolCommand(file === DEFAULT_CLUSTER_FILE ? {} : { file }, 'gate', ...selection, ...allowOption(allow));
 }

@@ -11,10 +11,10 @@ import { planRun } from './plan.js';
 import { usualCostOfPlan } from './usual-cost.js';
 
 /** Declared tests go first, except for specs that may make a provider fail. */
-function goesFirst({ cluster }: CheckContext, testCase: TestCase): boolean {
-  const paidSteps = specOf(cluster, testCase)?.steps.filter(({ effect }) => effect === 'spends') ?? [];
+function goesFirst({ cluster }: CheckContext, test: TestCase): boolean {
+  const paidSteps = specOf(cluster, test)?.steps.filter(({ effect }) => effect === 'spends') ?? [];
   const areHarmless = paidSteps.every((step) => specCalls(cluster).some((call) => call.step === step && call.isChat));
-  return areHarmless && declaredSpecNameOf(cluster, testCase) !== undefined;
+  return areHarmless && declaredSpecNameOf(cluster, test) !== undefined;
 }
 
 /** Returns what a run usually spends after its declared tests, if no check calls a spec's route. Those calls must leave that much. */

@@ -10,7 +10,7 @@ export class HeldOutput {
 
   plan(cluster: Cluster, testCases: readonly TestCase[]): void {
     const specCases = testCases.filter(({ check }) => check === SPECS_CHECK);
-    if (specCases.some((testCase) => capturesSecret(cluster, testCase))) this.#runningSpecs = new Set(specCases);
+    if (specCases.some((test) => capturesSecret(cluster, test))) this.#runningSpecs = new Set(specCases);
   }
 
   /** Calls `write` now, or once all secrets are known. What was held must be redacted again. */
@@ -19,8 +19,8 @@ export class HeldOutput {
     else this.#held.push(write);
   }
 
-  ended(testCase: TestCase): void {
-    if (this.#runningSpecs.delete(testCase) && this.#runningSpecs.size === 0) this.release();
+  ended(test: TestCase): void {
+    if (this.#runningSpecs.delete(test) && this.#runningSpecs.size === 0) this.release();
   }
 
   release(): void {

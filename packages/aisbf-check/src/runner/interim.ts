@@ -28,5 +28,5 @@ export interface RunSnapshotReader {
 export interface TestListener {
   /** A quick run plans again each time it goes on. */
   planned(cluster: Cluster, testCases: readonly TestCase[]): void;
-  ended(testCase: TestCase, status: ResultStatus): void;
+  ended(test: TestCase, status: ResultStatus): void;
 }

@@ -31,25 +31,25 @@ export interface Plan {
   readonly completionsForAll?: number;
 }
 
-const fieldOf = (testCase: TestCase, name: string): string | undefined => {
-  if (name === 'spec') return specNameOf(testCase) ?? specNameOfCachedAnswer(testCase);
-  const fields: Readonly<Record<string, string | undefined>> = { ...testCase };
+const fieldOf = (test: TestCase, name: string): string | undefined => {
+  if (name === 'spec') return specNameOf(test) ?? specNameOfCachedAnswer(test);
+  const fields: Readonly<Record<string, string | undefined>> = { ...test };
   return fields[name];
 };
 
-export function isCaseSelected(selection: Selection | undefined, testCase: TestCase): boolean {
+export function isCaseSelected(selection: Selection | undefined, test: TestCase): boolean {
   return Object.entries(selection ?? {}).every(([name, wanted]) => {
-    const value = fieldOf(testCase, name);
+    const value = fieldOf(test, name);
     return value !== undefined && wanted.includes(value);
   });
 }
 
 /** A quick run never leaves out what the cluster file expects or requires. */
-export const isInQuickRun = (cluster: Cluster, testCase: TestCase, stageOf: StageOf): boolean =>
-  stageOf(testCase) === 'verify' ||
-  testsSpecStreams(testCase) ||
-  declaredSpecNameOf(cluster, testCase) !== undefined ||
-  cluster.require?.includes(testCase.check) === true;
+export const isInQuickRun = (cluster: Cluster, test: TestCase, stageOf: StageOf): boolean =>
+  stageOf(test) === 'verify' ||
+  testsSpecStreams(test) ||
+  declaredSpecNameOf(cluster, test) !== undefined ||
+  cluster.require?.includes(test.check) === true;
 
 const countDetectionRequests = ({ cluster }: CheckContext, checks: readonly Check[]): number =>
   declaredContract(cluster) === undefined || checks.some(testsTokens) ? contractRequests(cluster).length : 0;
@@ -79,7 +79,7 @@ function describeInapplicable(check: Check, why: string, ctx: CheckContext): Ina
 function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, reportProblem: ReportProblem): readonly TestCase[] {
   const placeholder: readonly TestCase[] = [{ check: check.id }];
   const testCases = guarded(check, 'plan', reportProblem, () => check.cells(ctx), placeholder);
-  return testCases.filter((testCase) => isCaseSelected(selection, testCase));
+  return testCases.filter((test) => isCaseSelected(selection, test));
 }
 
 /** Returns true if the selection leaves any test case. This is cheaper than a whole plan. */
@@ -93,11 +93,11 @@ function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, report
   const free: Cost = { requests: 0, completions: 0 };
   const reusedCheckIds = new Set(cases.map(({ check }) => check.asksAs));
   const reusedCaseIds = new Set(cases.filter(({ check }) => reusedCheckIds.has(check.id)).map(({ test }) => caseId(test)));
-  const isPaidByOtherCheck = ({ asksAs }: Check, testCase: TestCase): boolean =>
-    asksAs !== undefined && reusedCaseIds.has(caseId({ ...testCase, check: asksAs }));
+  const isPaidByOtherCheck = ({ asksAs }: Check, test: TestCase): boolean =>
+    asksAs !== undefined && reusedCaseIds.has(caseId({ ...test, check: asksAs }));
   const chargedGroups = new Set<string>();
-  const isPaidByEarlierCase = (check: Check, testCase: TestCase): boolean => {
-    const groupName = check.sharesCost?.(testCase);
+  const isPaidByEarlierCase = (check: Check, test: TestCase): boolean => {
+    const groupName = check.sharesCost?.(test);
     if (groupName === undefined) return false;
     const key = `${check.id} ${groupName}`;
     if (chargedGroups.has(key)) return true;

@@ -26,7 +26,7 @@ function shardsOf(ctx: CheckContext, of: number, checks = allChecks): readonly (
   return plans.map(({ cases }) => cases.map(({ test }) => test));
 }
 
-const countWith = (shards: readonly (readonly TestCase[])[], isWanted: (testCase: TestCase) => boolean): number =>
+const countWith = (shards: readonly (readonly TestCase[])[], isWanted: (test: TestCase) => boolean): number =>
   shards.filter((cases) => cases.some(isWanted)).length;
 
 const callsProvider =

@@ -53,11 +53,11 @@ function keyOfSpec(ctx: CheckContext, spec: Spec): GroupKey {
   return keys.every((key) => isEqual(key, first)) ? first : COMMON;
 }
 
-function keyOfCase(ctx: CheckContext, testCase: TestCase): GroupKey {
-  const spec = specOf(ctx.cluster, testCase);
+function keyOfCase(ctx: CheckContext, test: TestCase): GroupKey {
+  const spec = specOf(ctx.cluster, test);
   if (spec !== undefined) return keyOfSpec(ctx, spec);
   // A test case without `entry` may send more than the chat of its route.
-  return testCase.entry === undefined ? COMMON : keyOfModel(modelsByRoute(ctx).get(testCase.route ?? ''));
+  return test.entry === undefined ? COMMON : keyOfModel(modelsByRoute(ctx).get(test.route ?? ''));
 }
 
 /**

@@ -37,7 +37,7 @@ const responseOnlyOfBalancer = sharedAcrossCases(
   ({ spec, identity, index }: SpecTest & { readonly index: number }) => JSON.stringify([spec.name, identity, index]),
   function* (ctx, { spec, identity, index }): Judging<ExchangeWithResponse | undefined> {
     const origins = testCasesOf(ctx, spec)
-      .filter((testCase) => (testCase.identity ?? NOBODY) === identity)
+      .filter((test) => (test.identity ?? NOBODY) === identity)
       .map(destinationOf);
     if (origins.every(({ kind }) => kind === 'node')) return undefined;
     const exchanges = yield* together(origins.map((origin) => responseToStep({ ctx, spec, identity, origin }, index)));

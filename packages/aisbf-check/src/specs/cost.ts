@@ -114,9 +114,9 @@ export function maxCostParts(test: SpecTest): readonly CostPart[] {
 }
 
 /** Returns the most requests that a repeat of this test sends. Its routes are prepared by then, and its accounts logged in. */
-export function maxOwnRequests(ctx: CheckContext, spec: Spec, testCase: TestCase): number {
+export function maxOwnRequests(ctx: CheckContext, spec: Spec, test: TestCase): number {
   const ofStep = (step: SpecStep): number => {
-    const targetCount = comparesNodes(step) ? probedNodes(ctx.cluster).length : stepTargets(ctx, step, destinationOf(testCase)).length;
+    const targetCount = comparesNodes(step) ? probedNodes(ctx.cluster).length : stepTargets(ctx, step, destinationOf(test)).length;
     return targetCount * maxPolls(step) * (step.effect === 'spends' ? MAX_ROUTE_NAMES : 1);
   };
   return sumBy(allStepsOf(spec), ofStep) * (spec.passes?.attempts ?? 1);

@@ -9,5 +9,5 @@ export function declaredTests(ctx: CheckContext, checks: readonly Check[]): read
   if (ctx.cluster.specs !== undefined) checkIds.add(SPECS_CHECK);
   return [...checkIds]
     .flatMap((id) => checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined)?.cells(ctx) ?? [])
-    .filter((testCase) => declaredSpecNameOf(ctx.cluster, testCase) !== undefined);
+    .filter((test) => declaredSpecNameOf(ctx.cluster, test) !== undefined);
 }

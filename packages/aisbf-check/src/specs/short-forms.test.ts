@@ -7,6 +7,6 @@ it.each([
   ['route-matrix', 'route r', 'status'],
   ['node-health', undefined, 'status'],
 ])('a failure of %s is shown under the name %s, at the key %s', (check, name, key) => {
-  const testCase = { check, route: 'r', part: 'p' };
-  expect([specNameOf(testCase), failedKeyOf(testCase, 'status')]).toEqual([name, key]);
+  const test = { check, route: 'r', part: 'p' };
+  expect([specNameOf(test), failedKeyOf(test, 'status')]).toEqual([name, key]);
 });

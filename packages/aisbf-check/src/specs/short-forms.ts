@@ -40,11 +40,11 @@ export function specNameOf({ check, route = '', part = '' }: TestCase): string |
  * Works like {@link specNameOf}, but returns undefined if the short form did not ask for this check. For example, the check `streaming` also
  * tests routes that do not expect `streaming`.
  */
-export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string | undefined {
-  const name = specNameOf(testCase);
-  if (name === undefined || testCase.check === SPECS_CHECK) return name;
+export function declaredSpecNameOf(cluster: Cluster, test: TestCase): string | undefined {
+  const name = specNameOf(test);
+  if (name === undefined || test.check === SPECS_CHECK) return name;
   const declaredChecks = checksByShortForm(cluster).get(name) ?? [];
-  return declaredChecks.includes(testCase.check) ? name : undefined;
+  return declaredChecks.includes(test.check) ? name : undefined;
 }
 
 /**

@@ -8,7 +8,7 @@ const specsByName = memoizePerObject(({ specs = [] }: Cluster) => new Map(specs.
 export const specOf = (cluster: Cluster, { check, part = '' }: TestCase): Spec | undefined =>
   check === SPECS_CHECK ? specsByName(cluster).get(part) : undefined;
 
-export function capturesSecret(cluster: Cluster, testCase: TestCase): boolean {
-  const { steps = [], cleanup = [] } = specOf(cluster, testCase) ?? {};
+export function capturesSecret(cluster: Cluster, test: TestCase): boolean {
+  const { steps = [], cleanup = [] } = specOf(cluster, test) ?? {};
   return [...steps, ...cleanup].some(({ captures }) => captures.some(({ isSecret }) => isSecret));
 }

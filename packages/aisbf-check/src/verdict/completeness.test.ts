@@ -82,8 +82,8 @@ it.each<[string, string[], boolean]>([
   const view = viewWith([], { require });
   const specRoutes = [{ id: 'r', model: 'alpha/m', identities: ['ops'], expect: { status: 200 }, isFromSpecs: true as const }];
   const skipped = caseWith({ check: 'failover', route: 'r' }, 'not-evaluated', { because });
-  const testCase = { ...skipped, result: { ...skipped.result, code: because } };
-  expect(isExcused(testCase, { ...view, ctx: { ...view.ctx, specRoutes } })).toBe(expected);
+  const judged = { ...skipped, result: { ...skipped.result, code: because } };
+  expect(isExcused(judged, { ...view, ctx: { ...view.ctx, specRoutes } })).toBe(expected);
 });
 
 it.each<[Partial<RunStarted>, string[]]>([
@@ -141,9 +141,9 @@ it.each([
   ['refused', 'warning', 0],
 ])('a warning that explains the store error %s leaves the test as %s', (errorClass, standing, exitCode) => {
   const open = caseWith(HEALTH.test, 'unknown', { class: errorClass });
-  const testCase = { ...open, result: { ...open.result, code: 'store-access' } };
-  const view = runWith([testCase, caseWith(SPEC_ON_N1, 'pass')]);
-  expect(settled(view, explainedBy(KINDS.warning, testCase))).toMatchObject({ tests: [{ standing }, { standing: 'passed' }], exitCode });
+  const judged = { ...open, result: { ...open.result, code: 'store-access' } };
+  const view = runWith([judged, caseWith(SPEC_ON_N1, 'pass')]);
+  expect(settled(view, explainedBy(KINDS.warning, judged))).toMatchObject({ tests: [{ standing }, { standing: 'passed' }], exitCode });
 });
 
 it.each([
@@ -171,16 +171,16 @@ it.each<[string, string, JudgedCase, Partial<Cluster>]>([
   ['says skip', 'skipped', UNSENT, specsWith({ skip: 'later' })],
   ['is only a warning and was not sent', 'skipped', UNSENT, specsWith({ severity: 'warning' })],
   ['does not apply', 'skipped', NOT_APPLICABLE, {}],
-])('a spec that %s counts as %s', (_, standing, testCase, cluster) => {
-  expect(settled(runWith([testCase, HEALTH], cluster)).tests).toMatchObject([{ standing, isDeclared: true }, { isDeclared: false }]);
+])('a spec that %s counts as %s', (_, standing, judged, cluster) => {
+  expect(settled(runWith([judged, HEALTH], cluster)).tests).toMatchObject([{ standing, isDeclared: true }, { isDeclared: false }]);
 });
 
 it.each([
   ['n1', 'waived'],
   ['n2', 'noResult'],
 ])('with a waiver for n1, an unsent spec on %s counts as %s', (node, standing) => {
-  const testCase = caseWith({ ...SPEC_ON_N1, node }, 'not-evaluated');
-  expect(settled(runWith([testCase]), { findings: [KINDS.waived], explained: new Set([testCase.id]) }).tests).toMatchObject([{ standing }]);
+  const judged = caseWith({ ...SPEC_ON_N1, node }, 'not-evaluated');
+  expect(settled(runWith([judged]), { findings: [KINDS.waived], explained: new Set([judged.id]) }).tests).toMatchObject([{ standing }]);
 });
 
 it('a failure is tolerated if the baseline marks its finding after the diagnosis', () => {
@@ -205,7 +205,7 @@ it('a run that ended before its plan does not pass, and lists the declared tests
   const empty = runWith([]);
   const view = { ...empty, record: omit(empty.record, ['planned']) };
   const result = { code: 'withheld', reason: 'the run did not include this test', evidence: [], data: { because: 'not-asked' } };
-  expect(settled(view, { checks: [specs] }).tests[0]).toMatchObject({ standing: 'noResult', isDeclared: true, testCase: { result } });
+  expect(settled(view, { checks: [specs] }).tests[0]).toMatchObject({ standing: 'noResult', isDeclared: true, judged: { result } });
   expect(settled(view).exitCode).toBe(2);
   expect(unmetChecks(view, [specs])).toEqual([]);
 });
@@ -227,8 +227,8 @@ it('the chat of a declared route is required beside the listed checks, if the ru
 });
 
 const withdrawn = (test: JudgedCase['test']): JudgedCase => {
-  const testCase = caseWith(test, 'unknown', { because: 'busy' });
-  return { ...testCase, result: { ...testCase.result, code: 'observer-failed' } };
+  const judged = caseWith(test, 'unknown', { because: 'busy' });
+  return { ...judged, result: { ...judged.result, code: 'observer-failed' } };
 };
 
 it.each<[string, JudgedCase, 'warning' | undefined, number]>([
@@ -237,8 +237,8 @@ it.each<[string, JudgedCase, 'warning' | undefined, number]>([
   ['a withdrawn failure of an own warning', withdrawn({ check: 'own-warning' }), undefined, 0],
   ['the same under --fail-on warning', withdrawn({ check: 'own-warning' }), 'warning', 2],
   ['a withdrawn failure of a built-in check', withdrawn({ check: 'tls' }), undefined, 0],
-])('if require lists only another check, %s gives the right exit code', (_, testCase, failOn, exitCode) => {
-  const view = viewWith([HEALTH, testCase], { require: ['node-health'] });
+])('if require lists only another check, %s gives the right exit code', (_, judged, failOn, exitCode) => {
+  const view = viewWith([HEALTH, judged], { require: ['node-health'] });
   const checks = [aCheck('own'), { ...aCheck('own-warning'), severity: 'warning' as const }, aCheck('tls')];
   expect(settle({ view, findings: [], explained: new Set(), checks, failOn }).exitCode).toBe(exitCode);
 });

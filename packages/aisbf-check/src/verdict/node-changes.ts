@@ -24,7 +24,7 @@ export const nodeChangesOf = ({ record, ctx }: RunView): readonly NodeChange[] =
  */
 export function blockingNodeChange(view: RunView, explained: ReadonlySet<CaseId>): NodeChange | undefined {
   const changes = nodeChangesOf(view);
-  const hasUnexplainedFailure = view.cases.some((testCase) => isFailedCase(testCase) && !explained.has(testCase.id));
+  const hasUnexplainedFailure = view.cases.some((judged) => isFailedCase(judged) && !explained.has(judged.id));
   if (hasUnexplainedFailure) return changes[0];
   return changes.find(({ joined, hasEnoughNodes }) => joined.length > 0 || !hasEnoughNodes);
 }

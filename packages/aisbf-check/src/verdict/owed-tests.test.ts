@@ -38,13 +38,13 @@ interface Situation extends SettleOptions {
   readonly probeRevision?: number;
 }
 
-function settled(testCase: JudgedCase, { command = 'gate', cluster, spec, cause, beside, probeRevision = 12, ...options }: Situation) {
+function settled(judged: JudgedCase, { command = 'gate', cluster, spec, cause, beside, probeRevision = 12, ...options }: Situation) {
   const specs = (viewWith([]).ctx.cluster.specs ?? []).map((declared) => ({ ...declared, ...spec }));
-  const cases = [testCase, caseWith({ check: 'node-health', node: 'n1' }, 'pass')];
+  const cases = [judged, caseWith({ check: 'node-health', node: 'n1' }, 'pass')];
   const started = { ...healthy().started, selection: {}, ...(command === 'gate' && { requiresSpends: true as const }) };
   const base = viewWith(cases, { ...DECLARED, specs, ...cluster }, { started });
   const view = { ...base, ctx: { ...base.ctx, probeRevision } };
-  const causes = cause === undefined ? [] : [{ finding: cause, cases: [testCase.id] }];
+  const causes = cause === undefined ? [] : [{ finding: cause, cases: [judged.id] }];
   const findings = [cause, beside].filter((finding) => finding !== undefined);
   const explained = new Set(causes.flatMap((one) => one.cases));
   const { tests, exitCode } = settle({ view, findings, causes, explained, checks: allChecks, ...options });
@@ -70,15 +70,15 @@ const OWED: readonly [string, JudgedCase, Situation, string][] = [
   ],
 ];
 
-describe.for(OWED)('if %s', ([, testCase, situation, step]) => {
+describe.for(OWED)('if %s', ([, judged, situation, step]) => {
   it('the run exits with 2, and names the step that gives a result', () => {
-    const { view, ...verdict } = settled(testCase, situation);
+    const { view, ...verdict } = settled(judged, situation);
     expect(verdict).toEqual({ standing: 'noResult', exitCode: 2 });
-    expect(inconclusiveChecksOf(view, [], [testCase])).toMatchObject([{ hint: expect.stringContaining(step) }]);
+    expect(inconclusiveChecksOf(view, [], [judged])).toMatchObject([{ hint: expect.stringContaining(step) }]);
   });
 
   it('a record of an earlier revision stays green', () => {
-    expect(settled(testCase, { ...situation, probeRevision: 11 }).exitCode).toBe(0);
+    expect(settled(judged, { ...situation, probeRevision: 11 }).exitCode).toBe(0);
   });
 });
 
@@ -96,14 +96,14 @@ it.for<[string, JudgedCase, Situation, Standing]>([
   ['the finding that kept a spec unsent is waived', SPARED, { cause: { ...WARNING, waived: WAIVED } }, 'waived'],
   ['that finding is in the baseline', SPARED_ROUTE, { cause: { ...WARNING, waived: { ...WAIVED, baseline: 'night' } } }, 'waived'],
   ['the tests pass beside a warning', caseWith(SPEC_ON_N1, 'pass'), { beside: WARNING }, 'passed'],
-])('the run passes if %s', ([, testCase, situation, standing]) => {
-  expect(settled(testCase, situation)).toMatchObject({ standing, exitCode: 0 });
+])('the run passes if %s', ([, judged, situation, standing]) => {
+  expect(settled(judged, situation)).toMatchObject({ standing, exitCode: 0 });
 });
 
 it.for<[string, JudgedCase, Situation]>([
   ['diagnose lacks spends under require: [specs]', lacking('spends'), { command: 'diagnose', cluster: { require: ['specs'] } }],
   ['a spec lacks mutates under require: [specs]', lacking('mutates'), { cluster: { require: ['specs'] } }],
   ['the budget has ended beside a waived provider', OVER_BUDGET, { beside: OTHER_WAIVED }],
-])('the run exits with 2 if %s', ([, testCase, situation]) => {
-  expect(settled(testCase, situation)).toMatchObject({ standing: 'noResult', exitCode: 2 });
+])('the run exits with 2 if %s', ([, judged, situation]) => {
+  expect(settled(judged, situation)).toMatchObject({ standing: 'noResult', exitCode: 2 });
 });

@@ -6,11 +6,11 @@ import type { Severity } from '../model/test-case.js';
 import { predatesRevision } from '../record/probe-revision.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
 
-export const lacksPermission = (testCase: JudgedCase): boolean =>
-  testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
+export const lacksPermission = (judged: JudgedCase): boolean =>
+  judged.result.status === 'not-evaluated' && dataString(judged, 'because') === 'effect-not-allowed';
 
-const lacksSpends = (testCase: JudgedCase): boolean =>
-  decodePermissionSets(dataString(testCase, 'allow') ?? '').every((permissions) => permissions.includes('spends'));
+const lacksSpends = (judged: JudgedCase): boolean =>
+  decodePermissionSets(dataString(judged, 'allow') ?? '').every((permissions) => permissions.includes('spends'));
 
 export interface OwedOptions {
   /** With `warning`, warnings fail the run too. */
@@ -23,14 +23,14 @@ export interface OwedOptions {
  * True for a declared test that has neither passed nor failed, although the team has not released it with `skip` or `severity: warning`.
  * Only a waiver or a baseline then lets the run pass. A filter or a drain releases a test earlier, by keeping it out of the run.
  */
-export function isResultOwed(testCase: JudgedCase, view: RunView, { failOn, mayOnlyRead = false }: OwedOptions = {}): boolean {
-  const { test, result } = testCase;
+export function isResultOwed(judged: JudgedCase, view: RunView, { failOn, mayOnlyRead = false }: OwedOptions = {}): boolean {
+  const { test, result } = judged;
   if (result.status !== 'unknown' && result.status !== 'not-evaluated') return false;
   if (predatesRevision(view.ctx, 12) || declaredSpecNameOf(view.ctx.cluster, test) === undefined) return false;
   // The route does not list this identity, and another one calls it.
-  if (dataString(testCase, 'because') === 'not-a-caller') return false;
-  const spec = specOfCase(view, testCase);
+  if (dataString(judged, 'because') === 'not-a-caller') return false;
+  const spec = specOfCase(view, judged);
   if (spec?.skip !== undefined || (spec?.severity === 'warning' && failOn !== 'warning')) return false;
-  if (!lacksPermission(testCase)) return true;
-  return view.record.started.requiresSpends === true && !mayOnlyRead && lacksSpends(testCase);
+  if (!lacksPermission(judged)) return true;
+  return view.record.started.requiresSpends === true && !mayOnlyRead && lacksSpends(judged);
 }

@@ -55,8 +55,8 @@ function possibleChecks(view: RunView, checks: readonly Check[]): readonly strin
 
 const isListedAsRequired = ({ ctx }: RunView, check: string): boolean => ctx.cluster.require?.includes(check) === true;
 
-const isSkippedSpec = (testCase: JudgedCase, view: RunView): boolean =>
-  testCase.result.status === 'not-applicable' || (testCase.result.status === 'not-evaluated' && isExcused(testCase, view));
+const isSkippedSpec = (judged: JudgedCase, view: RunView): boolean =>
+  judged.result.status === 'not-applicable' || (judged.result.status === 'not-evaluated' && isExcused(judged, view));
 
 /** A required check that has no test case to evaluate. */
 export interface UnmetCheck {
@@ -76,7 +76,7 @@ function whyNothingWasEvaluated(view: RunView, id: string, testCases: readonly J
   if (testCases.every(({ result }) => result.status === 'not-applicable')) return first.result.reason;
   // A shard may hold only the skipped specs of a run.
   if (id !== SPECS_CHECK || record.started.shard !== undefined) return undefined;
-  return testCases.every((testCase) => isSkippedSpec(testCase, view)) ? 'every spec is skipped' : undefined;
+  return testCases.every((judged) => isSkippedSpec(judged, view)) ? 'every spec is skipped' : undefined;
 }
 
 /**

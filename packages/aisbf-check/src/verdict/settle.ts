@@ -40,7 +40,7 @@ interface DiagnosedRun extends Diagnosis, SettleOptions {
 }
 
 export interface SettledTest {
-  readonly testCase: JudgedCase;
+  readonly judged: JudgedCase;
   readonly standing: Standing;
   readonly isDeclared: boolean;
 }
@@ -56,7 +56,7 @@ export interface Settlement {
 }
 
 /** True if MySQL or Redis denied access to this tool's own account. The test case then stays inconclusive, even if a finding explains it. */
-const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
+const isDenied = (judged: JudgedCase): boolean => hasCode(judged, 'store-access') && hasErrorClass(judged, 'store-denied');
 
 const STRICT_STANDINGS: Partial<Record<JudgedCase['result']['status'], Standing>> = { fail: 'failed', unknown: 'noResult' };
 
@@ -80,17 +80,17 @@ function settleResults({
 
   const anyFailsRun = (among: readonly Finding[]): boolean => among.some((finding) => failsRun(finding, failOn));
 
-  const isOwed = (testCase: JudgedCase): boolean => isResultOwed(testCase, view, { failOn, mayOnlyRead });
+  const isOwed = (judged: JudgedCase): boolean => isResultOwed(judged, view, { failOn, mayOnlyRead });
 
-  function toleranceOf(testCase: JudgedCase, isDeclared: boolean): 'waived' | 'warning' | undefined {
-    const ownFindings = findingsOfCase.get(testCase.id) ?? [];
-    if (!explained.has(testCase.id) || isDenied(testCase)) return undefined;
+  function toleranceOf(judged: JudgedCase, isDeclared: boolean): 'waived' | 'warning' | undefined {
+    const ownFindings = findingsOfCase.get(judged.id) ?? [];
+    if (!explained.has(judged.id) || isDenied(judged)) return undefined;
     if (anyFailsRun(ownFindings)) return undefined;
     const hasFinding = ownFindings.length > 0;
     // A warning can explain why a declared test has no result, but it does not supply one.
-    if (hasFinding && ownFindings.every(({ waived }) => waived === null)) return isOwed(testCase) ? undefined : 'warning';
-    const lacksDeclaredResult = isDeclared && !isFailedCase(testCase);
-    if (lacksDeclaredResult) return waivesMissingResult(view, testCase, findings, ownFindings) ? 'waived' : undefined;
+    if (hasFinding && ownFindings.every(({ waived }) => waived === null)) return isOwed(judged) ? undefined : 'warning';
+    const lacksDeclaredResult = isDeclared && !isFailedCase(judged);
+    if (lacksDeclaredResult) return waivesMissingResult(view, judged, findings, ownFindings) ? 'waived' : undefined;
     return hasFinding || !anyFailsRun(findings) ? 'waived' : undefined;
   }
 
@@ -100,24 +100,23 @@ function settleResults({
     return failOn === 'warning' || checks.find(({ id }) => id === judged.test.check)?.severity !== 'warning';
   }
 
-  function standingOf(testCase: JudgedCase, isDeclared: boolean): Standing {
-    const { test, result } = testCase;
+  function standingOf(judged: JudgedCase, isDeclared: boolean): Standing {
+    const { test, result } = judged;
     if (result.status === 'pass') return 'passed';
     if (result.status === 'not-applicable') return 'skipped';
     if (result.status === 'fail') {
       const isWarningSpec = specOf(cluster, test)?.severity === 'warning' && failOn !== 'warning';
-      return toleranceOf(testCase, isDeclared) ?? (isWarningSpec ? 'warning' : 'failed');
+      return toleranceOf(judged, isDeclared) ?? (isWarningSpec ? 'warning' : 'failed');
     }
-    const isRequired =
-      isOwed(testCase) || (required.has(test.check) && !isExcused(testCase, view, failOn)) || isWithdrawnOwnFailure(testCase);
-    return isRequired ? (toleranceOf(testCase, isDeclared) ?? 'noResult') : 'skipped';
+    const isRequired = isOwed(judged) || (required.has(test.check) && !isExcused(judged, view, failOn)) || isWithdrawnOwnFailure(judged);
+    return isRequired ? (toleranceOf(judged, isDeclared) ?? 'noResult') : 'skipped';
   }
 
   return view.cases.map((judged) => {
     const isDeclared = declaredSpecNameOf(cluster, judged.test) !== undefined;
     const standing = standingOf(judged, isDeclared);
     const mustPass = failsOptionalChecks && standing !== 'waived' && specOf(cluster, judged.test) === undefined;
-    return { testCase: judged, isDeclared, standing: mustPass ? (STRICT_STANDINGS[judged.result.status] ?? standing) : standing };
+    return { judged, isDeclared, standing: mustPass ? (STRICT_STANDINGS[judged.result.status] ?? standing) : standing };
   });
 }
 
@@ -132,14 +131,14 @@ function settleUnplanned({ view: { ctx, cases, record }, checks }: DiagnosedRun)
   return declaredTests(ctx, checksOfRun)
     .map((test) => ({ id: caseId(test), test, factors: {}, result }))
     .filter(({ id }) => !plannedIds.has(id))
-    .map((testCase) => ({ testCase, isDeclared: true, standing: isNarrowed ? 'deselected' : 'noResult' }));
+    .map((judged) => ({ judged, isDeclared: true, standing: isNarrowed ? 'deselected' : 'noResult' }));
 }
 
 function forbiddenIfNoneRan(run: DiagnosedRun): readonly JudgedCase[] {
   const { view, mustRunOneOf } = run;
   const selected = view.cases.filter(({ id }) => mustRunOneOf?.has(id));
   const forbidden = selected.filter(lacksPermission);
-  if (forbidden.some((testCase) => isResultOwed(testCase, view, run))) return [];
+  if (forbidden.some((judged) => isResultOwed(judged, view, run))) return [];
   const hasRun = ({ result: { status } }: JudgedCase): boolean => status !== 'not-evaluated' && status !== 'not-applicable';
   return selected.some(hasRun) ? [] : forbidden;
 }
@@ -150,7 +149,7 @@ function hasTestedEnough({ view, checks, comparison, mayTestNothing }: Diagnosed
   if (unmetChecks(view, checks).length > 0) return false;
   const isEmptyShard = view.record.planned?.share?.places.length === 0;
   if (mayTestNothing || isEmptyShard) return true;
-  return view.cases.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase));
+  return view.cases.some((judged) => isPassedCase(judged) || isFailedCase(judged));
 }
 
 /**

@@ -13,8 +13,8 @@ function involves(judged: JudgedCase, { factor, level }: Suspect): boolean {
   return factor !== 'provider' || providersOf(judged).includes(level);
 }
 
-function involvesEachKind(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
-  const involvedKinds = suspects.filter((suspect) => involves(testCase, suspect)).map(({ factor }) => factor);
+function involvesEachKind(judged: JudgedCase, suspects: readonly Suspect[]): boolean {
+  const involvedKinds = suspects.filter((suspect) => involves(judged, suspect)).map(({ factor }) => factor);
   return suspects.every(({ factor }) => involvedKinds.includes(factor));
 }
 

@@ -72,7 +72,7 @@ export class CaseOutcomes {
   ) {
     this.settlement = settleAssessment(assessment, options);
     this.causeOf = ownCauseIn(assessment, options.failOn);
-    this.#standings = new Map(this.settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
+    this.#standings = new Map(this.settlement.tests.map(({ judged, standing }) => [judged.id, standing]));
     this.#cases = new Map(assessment.view.cases.map((judged) => [judged.id, judged]));
     this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
   }
@@ -96,7 +96,7 @@ export class CaseOutcomes {
 
   /** Returns the call that would run these tests. It keeps the present permissions, so that it can be copied. */
   callThatAllows(testCases: readonly JudgedCase[]): string {
-    const missing = testCases.flatMap((testCase) => decodePermissionSets(dataString(testCase, 'allow') ?? 'spends')[0] ?? []);
+    const missing = testCases.flatMap((judged) => decodePermissionSets(dataString(judged, 'allow') ?? 'spends')[0] ?? []);
     const permissions = uniq([...this.assessment.view.ctx.cluster.allow, ...missing]).map((permission) => `'${permission}'`);
     return `${this.options.caller ?? 'clusterTests'}({ allow: [${permissions.join(', ')}] })`;
   }

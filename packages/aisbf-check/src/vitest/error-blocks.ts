@@ -18,12 +18,12 @@ export function errorBlocks({ view, causes }: Assessment, causeOf: OwnCause): Re
   const exampleByKind = new Map<string, CaseId>();
   const causesWithExample = new Set<string>();
   const blocks = new Map<CaseId, ErrorBlock>();
-  for (const testCase of casesBySpec(view).flatMap(({ cases }) => cases)) {
-    const { id, result } = testCase;
+  for (const judged of casesBySpec(view).flatMap(({ cases }) => cases)) {
+    const { id, result } = judged;
     if (result.status === 'pass') continue;
-    const cause = causeOf(testCase);
+    const cause = causeOf(judged);
     const restating = causes.get(id)?.find(restatesFailure);
-    const kind = JSON.stringify([cause, restating && adviceOf(restating, view), failureKindOf(testCase, view)]);
+    const kind = JSON.stringify([cause, restating && adviceOf(restating, view), failureKindOf(judged, view)]);
     const example = exampleByKind.get(kind);
     if (example !== undefined) blocks.set(id, { id: example, isExample: false });
     else if (cause !== undefined && (result.status !== 'fail' || causesWithExample.has(cause)))

@@ -7,7 +7,7 @@ import { restatesFailure } from '../report/folded-findings.js';
 import { failsRun } from '../verdict/exit-code.js';
 
 /** Returns the fingerprint of the finding that a failed test shows as its cause. */
-export type OwnCause = (testCase: JudgedCase) => string | undefined;
+export type OwnCause = (judged: JudgedCase) => string | undefined;
 
 /** A test that involves two broken nodes may be explained by the findings of both. Its own cause suspects what it tests. */
 export function ownCauseIn({ causes, document }: Assessment, failOn: Severity | undefined): OwnCause {

@@ -50,7 +50,7 @@ interface ContextReference {
 
 type CheckCall = { readonly index: number } & (
   | { readonly name: FunctionName; readonly args: readonly (TestCase | ContextReference)[] }
-  | { readonly name: 'judge'; readonly testCase: TestCase; readonly context: ContextReference }
+  | { readonly name: 'judge'; readonly test: TestCase; readonly context: ContextReference }
   | { readonly name: 'next'; readonly judgingNumber: number; readonly observations: readonly Observation[] }
 );
 
@@ -77,7 +77,7 @@ export function serveChecks(checks: readonly Check[]): (call: CheckCall) => unkn
     if (call.name === 'next') return resume(call.judgingNumber, call.observations);
     if (call.name === 'judge') {
       const ctx = contextOf(call.context);
-      return check && ctx && judgings.push({ generator: judgeCase(check, call.testCase, ctx), observed: new Map() }) - 1;
+      return check && ctx && judgings.push({ generator: judgeCase(check, call.test, ctx), observed: new Map() }) - 1;
     }
     const args = call.args.map((arg) => ('check' in arg ? arg : contextOf(arg)));
     const method = check?.[call.name];
@@ -97,8 +97,8 @@ function referenceTo(ctx: CheckContext): ContextReference {
 
 const callWorker = <T>(call: CheckCall): T => callParent(call);
 
-function* judgeInWorker(index: number, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
-  const judgingNumber = callWorker<number>({ index, name: 'judge', testCase, context: referenceTo(ctx) });
+function* judgeInWorker(index: number, test: TestCase, ctx: CheckContext): Judging<TestResult> {
+  const judgingNumber = callWorker<number>({ index, name: 'judge', test, context: referenceTo(ctx) });
   for (let observations: readonly Observation[] = []; ;) {
     const step = callWorker<IteratorResult<readonly ProbeRequest[], TestResult>>({ index, name: 'next', judgingNumber, observations });
     if (step.done) return step.value;
@@ -121,7 +121,7 @@ export function checkFrom({ fields, builtInId, isCopy, ownFunctions }: CheckDesc
     needs: inWorker('needs'),
     cells: inWorker('cells'),
     worstCase: inWorker('worstCase'),
-    judge: (testCase: TestCase, ctx: CheckContext) => judgeInWorker(index, testCase, ctx),
+    judge: (test: TestCase, ctx: CheckContext) => judgeInWorker(index, test, ctx),
   };
   return { ...base, ...fields, ...Object.fromEntries(ownFunctions.map((name) => [name, inWorker(name)])) };
 }

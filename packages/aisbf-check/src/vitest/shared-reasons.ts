@@ -13,7 +13,7 @@ function isFailedChat({ result }: JudgedCase, { responses }: RunView): boolean {
 }
 
 const equalFailures = (view: RunView, causeOf: OwnCause): readonly (readonly JudgedCase[])[] =>
-  specFailures(view).flatMap(({ cases }) => [...mapByKnownKey(cases, (testCase) => causeOf(testCase) ?? '').values()]);
+  specFailures(view).flatMap(({ cases }) => [...mapByKnownKey(cases, (judged) => causeOf(judged) ?? '').values()]);
 
 /**
  * A model words its wrong answer differently on each node, and Vitest merges only equal errors. So the chats that failed one expectation
@@ -22,8 +22,8 @@ const equalFailures = (view: RunView, causeOf: OwnCause): readonly (readonly Jud
 export function sharedReasons(view: RunView, causeOf: OwnCause): ReadonlyMap<CaseId, string> {
   return new Map(
     equalFailures(view, causeOf).flatMap((cases) => {
-      const byReason = [...mapByKnownKey(cases, (testCase) => reasonOf(testCase, view))];
-      if (byReason.length === 1 || !cases.some((testCase) => isFailedChat(testCase, view))) return [];
+      const byReason = [...mapByKnownKey(cases, (judged) => reasonOf(judged, view))];
+      if (byReason.length === 1 || !cases.some((judged) => isFailedChat(judged, view))) return [];
       const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ test }) => targetText(test)).join(', ')})`);
       return cases.map(({ id }) => [id, lines.join('\n')] as const);
     }),

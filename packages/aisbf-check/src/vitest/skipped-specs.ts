@@ -11,11 +11,11 @@ import type { FindingTest } from './test-outcome.js';
 export function skippedSpecNotices(selected: readonly JudgedCase[], outcomes: CaseOutcomes): readonly string[] {
   const { view } = outcomes.assessment;
   const skipped = selected
-    .filter((testCase) => lacksPermission(testCase) || hasCode(testCase, 'skipped-by-spec'))
+    .filter((judged) => lacksPermission(judged) || hasCode(judged, 'skipped-by-spec'))
     .filter(({ test }) => declaredSpecNameOf(view.ctx.cluster, test) !== undefined)
-    .filter((testCase) => !isResultOwed(testCase, view, outcomes.options));
-  const remedyOf = (testCase: JudgedCase): string =>
-    lacksPermission(testCase) ? `use ${outcomes.callThatAllows([testCase])}` : 'remove the key skip';
+    .filter((judged) => !isResultOwed(judged, view, outcomes.options));
+  const remedyOf = (judged: JudgedCase): string =>
+    lacksPermission(judged) ? `use ${outcomes.callThatAllows([judged])}` : 'remove the key skip';
   return [...mapByKnownKey(skipped, remedyOf)].map(([remedy, testCases]) => {
     const count = new Set(testCases.map(({ test }) => specNameOf(test))).size;
     return `${plural(count, 'spec')} skipped. To run ${count === 1 ? 'it' : 'them'}, ${remedy}.`;
@@ -24,7 +24,7 @@ export function skippedSpecNotices(selected: readonly JudgedCase[], outcomes: Ca
 
 /** Counts the tests that each finding kept from being sent. */
 export function withheldTestNotices(selected: readonly JudgedCase[], outcomes: CaseOutcomes): readonly string[] {
-  const findings = selected.flatMap((testCase) => outcomes.withholdingFinding(testCase) ?? []);
+  const findings = selected.flatMap((judged) => outcomes.withholdingFinding(judged) ?? []);
   return [...mapByKnownKey(findings, ({ title }) => title)].map(([title, { length }]) =>
     terminalText(`${plural(length, 'test')} skipped and not sent, because of this finding: ${title}`),
   );

@@ -11,13 +11,13 @@ import type { TestResult } from '../../src/model/test-result.js';
 export const nothing: Responses = { get: () => undefined, all: () => [] };
 
 /** Evaluates one test case of a check against these responses, as `judge RECORD` does. A probe without a response counts as not sent. */
-export const judged = (check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses): TestResult =>
-  replay(judgeCase(check, testCase, ctx), responses, notSentPlaceholder).value;
+export const judged = (check: Check, test: TestCase, ctx: CheckContext, responses: Responses): TestResult =>
+  replay(judgeCase(check, test, ctx), responses, notSentPlaceholder).value;
 
 /** Returns the probes that a test case of a check would send next, given the responses so far. */
-export function wanted(check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses = nothing): readonly ProbeRequest[] {
+export function wanted(check: Check, test: TestCase, ctx: CheckContext, responses: Responses = nothing): readonly ProbeRequest[] {
   const drive = new CheckDriver();
-  drive.add(judgeCase(check, testCase, ctx));
+  drive.add(judgeCase(check, test, ctx));
   return drive.advance(responses, (_, error) => {
     throw error;
   });

@@ -11,8 +11,8 @@ export type Cases = Partial<Record<(typeof FIELDS)[number], string | readonly st
 
 export const at =
   (cases: Cases) =>
-  (testCase: TestCase): boolean =>
-    FIELDS.every((field) => cases[field] === undefined || [cases[field]].flat().some((one) => one === testCase[field]));
+  (test: TestCase): boolean =>
+    FIELDS.every((field) => cases[field] === undefined || [cases[field]].flat().some((one) => one === test[field]));
 
 /** Builds a result override for `withResults`. It clears the evidence, because the stored responses belong to the original result. */
 const given =

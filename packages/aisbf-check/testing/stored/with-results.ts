@@ -5,7 +5,7 @@ import type { TestResult } from '../../src/model/test-result.js';
 
 /** Overrides the result of the test cases that `where` selects. The default status is `fail`. */
 export interface Given extends Partial<Pick<TestResult, 'status' | 'data' | 'evidence'>> {
-  readonly where: (testCase: TestCase) => boolean;
+  readonly where: (test: TestCase) => boolean;
   readonly code: string;
 }
 

@@ -40,7 +40,7 @@ const lockComplaints = (view: RunView): readonly Complaint[] =>
 /** These result codes break nothing yet, so `doctor` shows them as notes. */
 const WARNING_CODES: readonly string[] = ['certificate-expires-soon', 'tls-differs'];
 
-function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: JudgedCase['test']) => string): readonly Complaint[] {
+function caseComplaints(cases: readonly JudgedCase[], titleOf: (test: JudgedCase['test']) => string): readonly Complaint[] {
   return cases
     .filter(({ result }) => result.status !== 'not-evaluated' && result.status !== 'not-applicable')
     .map(({ test, result }) => ({

@@ -112,11 +112,11 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   layer: 'database',
   notApplicable: skipUnlessDeclared('url'),
   cells: () => [{ check: 'mysql-reads' }],
-  worstCase: (_testCase, { cluster }) => ({
+  worstCase: (_test, { cluster }) => ({
     requests: MAX_FIXED_READS + cluster.identities.length + 2 * routesOf({ cluster }).length,
     completions: 0,
   }),
-  *judge(_testCase, ctx) {
+  *judge(_test, ctx) {
     const requests = mysqlReads(ctx);
     const columns = yield* missingColumns(ctx);
     const otherFailures = (columns?.hidden ?? []).map(({ result }) => result);
@@ -138,7 +138,7 @@ export const mysqlCanary: Check<DoctorKind> = defineCheck<DoctorKind>({
   notApplicable: skipUnlessDeclared('writeUrl'),
   cells: () => [{ check: 'mysql-canary' }],
   worstCase: () => ({ requests: 5, completions: 0 }),
-  judge(_testCase, ctx) {
+  judge(_test, ctx) {
     const requests = canaryStatements(ctx);
     return testPermissions({
       requests,
@@ -156,7 +156,7 @@ export const mysqlNodesAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   notApplicable: skipUnlessDeclared('nodesAccount'),
   cells: () => [{ check: 'mysql-nodes-account' }],
   worstCase: () => ({ requests: 1, completions: 0 }),
-  judge: (_testCase, ctx) => testPermissions({ requests: nodesAccountReads(ctx), passReason: 'it can', grantCommands: () => [] }),
+  judge: (_test, ctx) => testPermissions({ requests: nodesAccountReads(ctx), passReason: 'it can', grantCommands: () => [] }),
 });
 
 export const redisRights: Check<DoctorKind> = defineCheck<DoctorKind>({
@@ -167,7 +167,7 @@ export const redisRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   notApplicable: ({ cluster: { redis } }) => (redis === undefined ? missingSettingReason('redis') : undefined),
   cells: () => [{ check: 'redis-commands' }],
   worstCase: () => ({ requests: redisCommands.length, completions: 0 }),
-  judge: (_testCase, ctx) => testPermissions({ requests: redisCommands, passReason: 'all succeeded', grantCommands: () => aclLines(ctx) }),
+  judge: (_test, ctx) => testPermissions({ requests: redisCommands, passReason: 'all succeeded', grantCommands: () => aclLines(ctx) }),
 });
 
 export const storeChecks: readonly Check<DoctorKind>[] = [mysqlAccount, mysqlRights, mysqlCanary, mysqlNodesAccount, redisRights];

@@ -20,24 +20,24 @@ import { anonymousObservations } from './spec-requests.js';
 import { namesIn } from './word-filter.js';
 
 /** The `part` of a test case may hold the name of a spec, or any text of a custom check. */
-function anonymousCase(testCase: TestCase, alias: Aliases): TestCase {
-  const { check, part } = testCase;
-  if (part === undefined) return testCase;
-  if (check === SPECS_CHECK) return { ...testCase, part: alias.spec(part) };
-  const specName = specNameOfCachedAnswer(testCase);
-  if (specName !== undefined) return { ...testCase, ...cachedAnswerCaseOf(alias.spec(specName)) };
-  return isBuiltIn(testCase) ? testCase : { ...testCase, part: alias.value(part) };
+function anonymousCase(test: TestCase, alias: Aliases): TestCase {
+  const { check, part } = test;
+  if (part === undefined) return test;
+  if (check === SPECS_CHECK) return { ...test, part: alias.spec(part) };
+  const specName = specNameOfCachedAnswer(test);
+  if (specName !== undefined) return { ...test, ...cachedAnswerCaseOf(alias.spec(specName)) };
+  return isBuiltIn(test) ? test : { ...test, part: alias.value(part) };
 }
 
 function anonymousPlan(planned: Planned, alias: Aliases): Planned {
-  const rename = (cases: readonly TestCase[]) => cases.map((testCase) => anonymousCase(testCase, alias));
+  const rename = (cases: readonly TestCase[]) => cases.map((test) => anonymousCase(test, alias));
   return { ...planned, cells: rename(planned.cells), ...(planned.leftOut && { leftOut: rename(planned.leftOut) }) };
 }
 
 /** True if a result may quote what a user expects, or the reply to a user's prompt. */
-function mayQuoteUser(testCase: TestCase, { code }: TestResult, { routes }: Cluster): boolean {
-  if ([SPECS_CHECK, CONSISTENCY_CHECK].includes(testCase.check) || specNameOfCachedAnswer(testCase) !== undefined) return true;
-  const { prompt, content } = routes.find(({ id }) => id === testCase.route)?.expect ?? {};
+function mayQuoteUser(test: TestCase, { code }: TestResult, { routes }: Cluster): boolean {
+  if ([SPECS_CHECK, CONSISTENCY_CHECK].includes(test.check) || specNameOfCachedAnswer(test) !== undefined) return true;
+  const { prompt, content } = routes.find(({ id }) => id === test.route)?.expect ?? {};
   return (prompt ?? content) !== undefined && (code === 'ok' || code === 'unexpected-content');
 }
 

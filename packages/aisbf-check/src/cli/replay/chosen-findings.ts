@@ -33,7 +33,7 @@ export function isWanted({ id, test }: JudgedCase, filters: CaseFilters): boolea
 export function chooseFindings(recorded: Assessment, filters: CaseFilters): readonly ChosenFinding[] {
   const selected = recorded.document.findings.flatMap((finding) => {
     const all = casesThatShow(finding, recorded);
-    const cases = all.filter((testCase) => isWanted(testCase, filters));
+    const cases = all.filter((judged) => isWanted(judged, filters));
     return cases.length === 0 && hasFilters(filters) ? [] : [{ finding, cases, isPartial: cases.length < all.length }];
   });
   if (filters.testCase !== undefined) return selected;

@@ -41,7 +41,7 @@ export function checksToReplay(
   // The diagnosis rules causes out with the first stage.
   const isControl = (judged: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(judged) && stageOf(judged.test) === 'verify';
   const isOfFinding = ({ test }: JudgedCase): boolean => wholeChecks.has(test.check) || tests.has(testNameOf(view, test));
-  const needed = view.cases.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
+  const needed = view.cases.filter((judged) => needsWholeRun || isOfFinding(judged) || isControl(judged));
   const nodes = nodeChangesBetween(started.cluster, cluster);
   // A removal is proven on all nodes, including the new ones.
   const onNewNodes = needed.flatMap(({ test }) => (test.node === undefined ? [] : nodes.added.map(({ id }) => ({ ...test, node: id }))));

@@ -7,5 +7,5 @@ export const nodeChangesBetween = (recorded: Cluster, current: Cluster): NodeCha
   new NodeChanges(componentsOf(recorded).nodes, componentsOf(current).nodes);
 
 /** Returns the test cases that repeat a recorded one. There are none if its node was only deleted from the cluster file. */
-export const successorsOf = (testCase: TestCase, nodes: NodeChanges): readonly TestCase[] =>
-  testCase.node === undefined ? [testCase] : nodes.successors(testCase.node).map(({ id }) => ({ ...testCase, node: id }));
+export const successorsOf = (test: TestCase, nodes: NodeChanges): readonly TestCase[] =>
+  test.node === undefined ? [test] : nodes.successors(test.node).map(({ id }) => ({ ...test, node: id }));

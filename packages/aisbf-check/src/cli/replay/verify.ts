@@ -86,7 +86,7 @@ function stateOf({ finding, cases }: ChosenFinding, runs: Runs): FindingState {
   const asSevere = replay.document.findings.filter(({ severity }) => severity !== 'warning' || finding.severity === 'warning');
   const later = chosenRun(replay, asSevere);
   // Another fault can fail the same test on the same node, as another identity.
-  const passedRepeats = cases.flatMap((testCase) => repeatOf(testCase, runs) ?? []).filter(showsRepair);
+  const passedRepeats = cases.flatMap((judged) => repeatOf(judged, runs) ?? []).filter(showsRepair);
   const passed = [...later.passed, ...testsOnNodes(replay.view, passedRepeats)];
   return findingStateIn({ ...later, passed }, earlierFinding(finding, recorded));
 }
@@ -139,15 +139,15 @@ function verifyFinding(chosen: ChosenFinding, runs: Runs): Pick<Verification, 'c
   const why = missingProof(chosen, found, runs);
   const unproven: Outcome | undefined = why === undefined ? undefined : { outcome: 'cannot-replay', why };
   const isResolved = found?.state === 'fixed' || found?.state === 'removed';
-  const resultOf = (testCase: JudgedCase): ReplayedCase => {
-    const result = replayedCase(testCase, repeatOf(testCase, runs), finding);
-    if (recurrence !== undefined && !isFailedCase(testCase)) return { ...result, outcome: recurrence.outcome };
+  const resultOf = (judged: JudgedCase): ReplayedCase => {
+    const result = replayedCase(judged, repeatOf(judged, runs), finding);
+    if (recurrence !== undefined && !isFailedCase(judged)) return { ...result, outcome: recurrence.outcome };
     return result.outcome === 'fixed' ? { ...result, ...unproven } : result;
   };
-  const shown = chosen.cases.filter((testCase) => !(isResolved && isSkippedWhenHealthy(testCase, repeatOf(testCase, runs), runs)));
+  const shown = chosen.cases.filter((judged) => !(isResolved && isSkippedWhenHealthy(judged, repeatOf(judged, runs), runs)));
   const cases = shown.map(resultOf);
   if (found === undefined) return { cases, findings: [] };
-  const deciding = shown.filter((testCase) => !(isResolved && hasOtherCause(repeatOf(testCase, runs), finding, runs))).map(resultOf);
+  const deciding = shown.filter((judged) => !(isResolved && hasOtherCause(repeatOf(judged, runs), finding, runs))).map(resultOf);
   const worst = WORST_FIRST.find((wanted) => deciding.some(({ outcome }) => outcome === wanted));
   const outcome = recurrence ?? (worst && { outcome: worst, why: '' }) ?? unproven ?? outcomeOf(found);
   return { cases, findings: [{ id: finding.id, title: finding.title, ...outcome }] };
@@ -155,16 +155,18 @@ function verifyFinding(chosen: ChosenFinding, runs: Runs): Pick<Verification, 'c
 
 /** A replay has fewer tests than the record, and may name a known failure differently. So an error is new only with a new failure. */
 function newErrorsOf({ recorded, replay, nodes }: Runs): readonly Finding[] {
-  const troubled = recorded.view.cases.filter((testCase) => isFailedCase(testCase) || recorded.causes.has(testCase.id));
+  const troubled = recorded.view.cases.filter((judged) => isFailedCase(judged) || recorded.causes.has(judged.id));
   const knownIds = new Set(troubled.flatMap(({ test }) => successorsOf(test, nodes)).map(caseId));
   const knownErrors = recorded.document.findings.filter((finding) => failsRun(finding)).map(identify);
   return replay.document.findings
     .filter((finding) => failsRun(finding) && !knownErrors.some((known) => standsFor(known, fingerprintOf(finding))))
-    .filter((finding) => casesOfFinding(finding, replay).some((testCase) => isFailedCase(testCase) && !knownIds.has(testCase.id)));
+    .filter((finding) => casesOfFinding(finding, replay).some((judged) => isFailedCase(judged) && !knownIds.has(judged.id)));
 }
 
 function missingResultsOf({ view, standings }: Assessment, filters: CaseFilters): readonly Inconclusive[] {
-  const owed = view.cases.filter((test) => standings?.get(test.id) === 'noResult' && isResultOwed(test, view) && isWanted(test, filters));
+  const owed = view.cases.filter(
+    (judged) => standings?.get(judged.id) === 'noResult' && isResultOwed(judged, view) && isWanted(judged, filters),
+  );
   return describeMissingResults(view, view.checks ?? [], owed);
 }
 
@@ -177,7 +179,7 @@ export function verify(
 ): Verification {
   const runs = { recorded, replay, nodes: nodeChangesBetween(recorded.view.ctx.cluster, replay.view.ctx.cluster) };
   const parts = chosen.map((one) => verifyFinding(one, runs));
-  const cases = [...parts.flatMap((part) => part.cases), ...otherCases.map((testCase) => replayedCase(testCase, repeatOf(testCase, runs)))];
+  const cases = [...parts.flatMap((part) => part.cases), ...otherCases.map((judged) => replayedCase(judged, repeatOf(judged, runs)))];
   const inconclusive = missingResultsOf(replay, filters);
   return {
     cases: uniqBy(cases, ({ id }) => id),

@@ -24,7 +24,7 @@ function needsUser(view: RunView, { test }: JudgedCase): boolean {
 /** Whether the suspects accepted a user's token in some test. For example, a node that uses a copy of the database accepts the older tokens. */
 function acceptsSomeUser(view: RunView, suspects: Claim['finding']['culprits']): boolean {
   const passedTokenTests = view.cases.filter(({ test, result }) => test.part === 'accepted' && result.status === 'pass');
-  return passedTokenTests.some((testCase) => needsUser(view, testCase) && involvesSuspects(testCase, suspects));
+  return passedTokenTests.some((judged) => needsUser(view, judged) && involvesSuspects(judged, suspects));
 }
 
 /** The suspects may pass many other tests, so the words for what a finding counts must be specific. */
@@ -38,12 +38,12 @@ export function describeCountedTests(view: RunView, cases: readonly JudgedCase[]
   }
   const evaluatedCasesOfSuspects = checks
     .flatMap((check) => casesOfCheck(view, check))
-    .filter((testCase) => isConclusive(testCase) && involvesSuspects(testCase, culprits));
+    .filter((judged) => isConclusive(judged) && involvesSuspects(judged, culprits));
   const isAll = evaluatedCasesOfSuspects.length === cases.length;
   if (onlyCheck === 'route-matrix') return { noun: 'chat', isAll };
   const blamesIdentity = culprits.some(({ factor }) => factor === 'identity');
   if (checks.length > 1 && !blamesIdentity) {
-    if (cases.every((testCase) => needsUser(view, testCase))) {
+    if (cases.every((judged) => needsUser(view, judged))) {
       if (layer !== 'database') return { noun: 'request', which: 'with a user token', isAll: false };
       return { noun: 'request', which: 'that need the user database', isAll: !acceptsSomeUser(view, culprits) };
     }

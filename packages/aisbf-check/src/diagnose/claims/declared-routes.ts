@@ -28,8 +28,8 @@ export const mustHaveResult = (view: RunView, judged: JudgedCase): boolean =>
   testsDeclaredRoute(view, judged) || specOf(view.ctx.cluster, judged.test)?.severity === 'error';
 
 /** True if the chat was not sent because its provider had already failed, and another failure could make the nodes suspend that provider. */
-export const isSkippedForProvider = (testCase: JudgedCase): boolean =>
-  testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
+export const isSkippedForProvider = (judged: JudgedCase): boolean =>
+  judged.result.status === 'not-evaluated' && dataString(judged, 'because') === 'would-trip-cooldown';
 
 const isRouteCall = ({ question }: Observation): boolean =>
   question.kind === 'http' && question.chat?.declared !== undefined && question.chat.kind !== 'direct';
@@ -41,16 +41,14 @@ export function passedOnOtherTarget(view: RunView, { test: { check, route, ident
 }
 
 /** True if a route was not called on this target to protect a member, and the same test passed on another target, or with a spare. */
-export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
-  if (dataString(testCase, 'because') === 'member-down') return true;
-  return (
-    isSkippedForProvider(testCase) && observationsOf(testCase, view.responses).some(isRouteCall) && passedOnOtherTarget(view, testCase)
-  );
+export function wasSpared(view: RunView, judged: JudgedCase): boolean {
+  if (dataString(judged, 'because') === 'member-down') return true;
+  return isSkippedForProvider(judged) && observationsOf(judged, view.responses).some(isRouteCall) && passedOnOtherTarget(view, judged);
 }
 
 /** A broken member of a route that works on its spare fails no test. Its claim is reported all the same, as a warning. */
 export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
-  if (!casesWithIds(view, claim.explains).every((testCase) => wasSpared(view, testCase))) return claim;
+  if (!casesWithIds(view, claim.explains).every((judged) => wasSpared(view, judged))) return claim;
   const suspects = claim.finding.culprits.map(({ level }) => level);
   const served = view.record.observations.filter(isRouteCall).flatMap(({ question, outcome }) => {
     const { code, servedBy } = interpretResponse(question, outcome).meaning;
@@ -69,7 +67,7 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
 
 export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[] {
   if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return [];
-  const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
+  const spared = casesWithIds(view, claim.explains).filter((judged) => wasSpared(view, judged));
   const targets = uniq(spared.map(({ test }) => test.node ?? 'the balancer'));
   return targets.length === 0 ? [] : [`to avoid a cooldown, some chats were not sent to ${joinNamesShort(targets)}`];
 }
@@ -82,6 +80,6 @@ export function routesReachingProviders(view: RunView, providers: readonly strin
 
 export function withSeverityOfRoutes(view: RunView, claim: Claim): Claim {
   if (claim.finding.severity !== 'warning') return claim;
-  const breaksRoute = casesWithIds(view, claim.explains).some((testCase) => isFailedCase(testCase) && testsDeclaredRoute(view, testCase));
+  const breaksRoute = casesWithIds(view, claim.explains).some((judged) => isFailedCase(judged) && testsDeclaredRoute(view, judged));
   return breaksRoute ? { ...claim, finding: { ...claim.finding, severity: 'error' } } : claim;
 }

@@ -42,15 +42,15 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const { culprits } = finding;
   const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(culprits);
   const failures = casesWithIds(view, explains).filter(isFailedCase);
-  const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));
+  const failuresOfSuspects = failures.filter((judged) => involvesSuspects(judged, culprits));
   // Failures without the suspects are usually side effects: a healthy node may read what a faulty node wrote. They count only as a fallback.
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures.filter((failure) => !isOutvoted(view, failure));
   const groupKeys = new Set(relevantFailures.map(({ test }) => caseKeyBy(fields, test)));
   const groups = caseGrouperFor(view)(fields);
-  const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, culprits));
-  const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, culprits));
+  const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((judged) => hasFactorsOf(judged, culprits));
+  const withSuspects = comparable.filter((judged) => involvesSuspects(judged, culprits));
   const inside = tally(withSuspects);
-  const controls = comparable.filter((testCase) => !involvesSuspects(testCase, culprits));
+  const controls = comparable.filter((judged) => !involvesSuspects(judged, culprits));
   const outside = tally(controls);
   if (!leadsWithCounts({ inside, outside }, culprits)) return { inside, outside, facts };
   const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(isFailedCase), controls, culprits);

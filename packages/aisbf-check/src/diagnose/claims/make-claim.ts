@@ -39,7 +39,7 @@ export function makeClaim(rule: string, parts: ClaimParts): Claim {
       attribution,
       rivals,
     },
-    explains: [...new Set(explains.map((testCase) => testCase.id))],
+    explains: [...new Set(explains.map((judged) => judged.id))],
     comparedWith,
     adviceFits: adviceFitsOf(finding),
   };

@@ -15,7 +15,7 @@ import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
 interface Failure {
   readonly view: RunView;
-  readonly testCase: JudgedCase;
+  readonly judged: JudgedCase;
   readonly suspects: readonly Suspect[];
 }
 
@@ -23,7 +23,7 @@ const isSuspect = ({ suspects }: Failure, node: string): boolean =>
   suspects.some(({ factor, level }) => factor === 'node' && level === node);
 
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
-  const { test } = failure.testCase;
+  const { test } = failure.judged;
   const wentThroughBalancer = test.entry === 'balancer';
   if (wentThroughBalancer) return to.kind === 'balancer';
   const namesNode = failure.suspects.some(({ factor }) => factor === 'node');
@@ -32,8 +32,8 @@ function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
 
 /** The hint quotes no text from a server, because an interactive zsh would expand that. */
 function whatToLookAt(failure: Failure): string {
-  const { view, testCase, suspects } = failure;
-  const aspect = failedOnlyByTiming(testCase) ? 'time' : 'response';
+  const { view, judged, suspects } = failure;
+  const aspect = failedOnlyByTiming(judged) ? 'time' : 'response';
   // A comparison with another node helps only if a node or the balancer is suspected.
   const isComparable = suspects.some(({ factor }) => factor === 'node' || factor === 'entry');
   const unsuspectedNode = isComparable ? probedNodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
@@ -43,9 +43,9 @@ function whatToLookAt(failure: Failure): string {
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  const { view, testCase } = failure;
+  const { view, judged } = failure;
   if (!goesToSuspect(failure, request)) return undefined;
-  return repeatRequestCommand(view, request, { timed: failedOnlyByTiming(testCase) });
+  return repeatRequestCommand(view, request, { timed: failedOnlyByTiming(judged) });
 }
 
 /** Quotes SQL for the shell. Double quotes are easier to read, and are used unless the shell would expand a character inside them. */
@@ -101,8 +101,8 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
 export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits } }: Claim): string {
   const isAboutStore = culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
   const cases = sortBy(casesWithIds(view, explains).filter(didNotPass), [
-    (testCase) => Number(!involvesSuspects(testCase, culprits)),
-    (testCase) => Number(!isFailedCase(testCase)),
+    (judged) => Number(!involvesSuspects(judged, culprits)),
+    (judged) => Number(!isFailedCase(judged)),
     // If MySQL or Redis is suspected, requests to it come before requests to nodes, because its own error says more.
     ({ test }) => Number(isAboutStore && (test.node !== undefined || test.entry !== undefined)),
   ]);
@@ -115,7 +115,7 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
     // The request of a less relevant test would not show this failure.
     if (request?.kind === 'http' && !isSafeToSendByHand(view, request)) return '';
-    const command = request && commandOf({ view: viewOfLocation, testCase: judged, suspects: culprits }, request);
+    const command = request && commandOf({ view: viewOfLocation, judged, suspects: culprits }, request);
     if (command !== undefined && !holdsRedacted(command)) return command;
   }
   if (spec !== undefined) return safeRerunCommand(view, { spec }) ?? '';

@@ -33,7 +33,7 @@ it('says "every test case" only if none of that check passes', () => {
     facts: [],
     explains: view.cases.filter(isFailedCase),
   });
-  const withoutPasses = { ...view, cases: view.cases.filter((testCase) => !isPassedCase(testCase)) };
+  const withoutPasses = { ...view, cases: view.cases.filter((judged) => !isPassedCase(judged)) };
   expect(textsOf(withObservedExtent(view, claim)).title).toBe('Tests of route-matrix fail across the cluster');
   expect(textsOf(withObservedExtent(withoutPasses, claim)).title).toBe('Every test of route-matrix fails');
 });

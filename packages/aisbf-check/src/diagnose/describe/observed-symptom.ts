@@ -24,7 +24,7 @@ function failedInPart(view: RunView, judged: JudgedCase): boolean {
 
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
   const tests = uniq(failures.map(({ test }) => test.check)).flatMap((check) => casesOfCheck(view, check));
-  return tests.some((testCase) => involvesSuspects(testCase, suspects) && (isPassedCase(testCase) || failedInPart(view, testCase)));
+  return tests.some((judged) => involvesSuspects(judged, suspects) && (isPassedCase(judged) || failedInPart(view, judged)));
 }
 
 /** Only "every other request fails" is verified. The run contradicts it if all requests failed, or if the responses were only slow. */

@@ -11,9 +11,9 @@ const CONTROL_CHECKS = ['node-health', 'identities', 'route-matrix'];
 
 export function narrowedTo<V extends RunView>(view: V, selection: Selection): V {
   const { checks, identity } = selection;
-  const isSelected = (testCase: TestCase): boolean => {
-    const hasSelectedCheck = checks === undefined || checks.includes(testCase.check);
-    const hasSelectedIdentity = identity === undefined || testCase.identity === undefined || testCase.identity === identity;
+  const isSelected = (test: TestCase): boolean => {
+    const hasSelectedCheck = checks === undefined || checks.includes(test.check);
+    const hasSelectedIdentity = identity === undefined || test.identity === undefined || test.identity === identity;
     return hasSelectedCheck && hasSelectedIdentity;
   };
   const cases = view.cases.filter(({ test }) => isSelected(test));

@@ -18,7 +18,7 @@ function callsOfSuspects({ responses }: RunView, { finding }: Claim): readonly O
 }
 
 export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
-  const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.responses));
+  const evidence = casesWithIds(view, claim.explains).flatMap((judged) => observationsOf(judged, view.responses));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {
     const timeout = exceededTimeout(view.ctx, observation);
     return timeout === undefined ? [] : { ...timeout, waitedFully: observation.durationMs >= MIN_SHARE_OF_LIMIT * timeout.ms };

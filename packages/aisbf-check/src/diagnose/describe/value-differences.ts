@@ -60,8 +60,8 @@ function pairWeights(differences: readonly ValueDifference[]): readonly ValueDif
 export function valueDifferencesOf(view: RunView, claim: Claim): readonly ValueDifference[] {
   const all = differencesOf(view, claim);
   const comparisons = all.some(isOfSetting) ? all.filter(isOfSetting) : all;
-  const groupsOf = (testCase: JudgedCase) => [dataStrings(testCase, 'nodes'), dataStrings(testCase, 'comparedWith')].toSorted().join(' ');
-  return uniqBy(comparisons, (judged) => `${judged.test.part} ${groupsOf(judged)}`).flatMap((testCase) =>
-    pairWeights(dataStrings(testCase, 'diff').map((line) => readLine(testCase, line))),
+  const groupsOf = (judged: JudgedCase) => [dataStrings(judged, 'nodes'), dataStrings(judged, 'comparedWith')].toSorted().join(' ');
+  return uniqBy(comparisons, (judged) => `${judged.test.part} ${groupsOf(judged)}`).flatMap((judged) =>
+    pairWeights(dataStrings(judged, 'diff').map((line) => readLine(judged, line))),
   );
 }

@@ -75,8 +75,8 @@ const MODEL_SEPARATOR = /[/:]/;
  * @example
  * A chat with `autoselect/smart` gets "Rotation coding not found", so the result is `coding`. "Autoselect smart not found" gives undefined.
  */
-export function missingMemberOf(view: RunView, testCase: JudgedCase): string | undefined {
-  const chat = decisiveChat(view, testCase);
+export function missingMemberOf(view: RunView, judged: JudgedCase): string | undefined {
+  const chat = decisiveChat(view, judged);
   // A provider's own "model not found", which the node passes on, says nothing about the node's configuration.
   if (chat?.reading.author !== 'node') return undefined;
   const calledModel = modelOfChat(chat) ?? '';

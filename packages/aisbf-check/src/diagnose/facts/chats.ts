@@ -66,8 +66,8 @@ export function isProviderError(chat: Exchange): boolean {
  * True if a node passed on a provider's error for this test. Each chat may go to another member, so such an error is no evidence against
  * the balancer. A stream that is only cut or malformed does not count, because a balancer can do that too.
  */
-export function quotesProvider(view: RunView, testCase: JudgedCase): boolean {
-  const chat = decisiveChat(view, testCase);
+export function quotesProvider(view: RunView, judged: JudgedCase): boolean {
+  const chat = decisiveChat(view, judged);
   if (chat?.http === undefined || chat.reading.author !== 'provider' || isCompleted(chat)) return false;
   return chat.http.status >= 400 || quotedStatusIn(chat.reading.meaning.detail) > 0;
 }

@@ -50,24 +50,24 @@ function patternReportedByChecks(view: RunView, claim: Claim): PatternName | und
  * Translates the patterns `size` and `workers`, which the check `node-health` reports. That check also notices wrong responses, whereas
  * a series knows only errors. So the check is needed where a node's worker processes differ in anything but errors.
  */
-function healthPatternOf(testCase: JudgedCase): PatternName | undefined {
-  if (dataFieldIs(testCase, 'pattern', 'size')) return 'by-size';
-  const doWorkersDiffer = dataFieldIs(testCase, 'pattern', 'workers');
-  const someWorkerReturnsErrors = dataFieldIs(testCase, 'differsIn', 'errors');
+function healthPatternOf(judged: JudgedCase): PatternName | undefined {
+  if (dataFieldIs(judged, 'pattern', 'size')) return 'by-size';
+  const doWorkersDiffer = dataFieldIs(judged, 'pattern', 'workers');
+  const someWorkerReturnsErrors = dataFieldIs(judged, 'differsIn', 'errors');
   return doWorkersDiffer && !someWorkerReturnsErrors ? 'by-worker' : undefined;
 }
 
 /** Any check may name the pattern of a delay, such as `pauses`, or of its failures. A late response without such a name is `slow`. */
-function generalPatternOf(testCase: JudgedCase): PatternName | undefined {
-  const reportedName = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
+function generalPatternOf(judged: JudgedCase): PatternName | undefined {
+  const reportedName = dataString(judged, 'delay') ?? dataString(judged, 'failurePattern');
   const knownName = PATTERN_NAMES.find((name) => name === reportedName);
   if (knownName !== undefined) return knownName;
-  return failedWith(testCase, 'too-slow') ? 'slow' : undefined;
+  return failedWith(judged, 'too-slow') ? 'slow' : undefined;
 }
 
 function mostRelevantSeries(view: RunView, claim: Claim): RequestSeries | undefined {
   const explainedCases = casesWithIds(view, claim.explains);
-  const holdsExplainedFailure = (series: RequestSeries): boolean => explainedCases.some((testCase) => isBasedOnFailureIn(testCase, series));
+  const holdsExplainedFailure = (series: RequestSeries): boolean => explainedCases.some((judged) => isBasedOnFailureIn(judged, series));
   const { culprits: suspects, fix } = claim.finding;
   const blamesOnlyFile = suspects.length === 0 && fix === 'harness';
   if (blamesOnlyFile) return undefined;

@@ -58,17 +58,17 @@ export function isBlockedByOtherFailure(judged: JudgedCase): boolean {
  * @example
  * A stream takes 200 ms from its first to its last chunk on other nodes (`elsewhereMs`). A delay of 500 ms on this node can hide that.
  */
-export const isStreamHiddenByDelay = (testCase: JudgedCase, delayMs: number): boolean =>
-  failedWith(testCase, 'buffered') && dataNumber(testCase, 'elsewhereMs') <= delayMs;
+export const isStreamHiddenByDelay = (judged: JudgedCase, delayMs: number): boolean =>
+  failedWith(judged, 'buffered') && dataNumber(judged, 'elsewhereMs') <= delayMs;
 
 export const casesWithoutPeerNodes = (view: RunView): readonly JudgedCase[] =>
-  view.cases.filter((testCase) => hasCode(testCase, 'inconclusive') && dataString(testCase, 'because') === 'nobody-to-compare-with');
+  view.cases.filter((judged) => hasCode(judged, 'inconclusive') && dataString(judged, 'because') === 'nobody-to-compare-with');
 
 /** Returns the failed and blocked test cases of a faulty node, and those of any node that had no other node left to compare with. */
 export function casesAffectedByNode(view: RunView, node: string): readonly JudgedCase[] {
   const reachCases = balancerReachCases(view).filter(({ test }) => test.node === node);
   const nodeCases = [...directCasesOn(view, node), ...reachCases];
-  const failedOrBlocked = nodeCases.filter((testCase) => isFailedCase(testCase) || isBlockedByOtherFailure(testCase));
+  const failedOrBlocked = nodeCases.filter((judged) => isFailedCase(judged) || isBlockedByOtherFailure(judged));
   return [...failedOrBlocked, ...casesWithoutPeerNodes(view)];
 }
 
@@ -86,7 +86,7 @@ const sameChatsOn = (view: RunView, node: string, chat: JudgedCase): readonly Ju
 export function balancerChatsExplainedBy(
   view: RunView,
   node: string,
-  matchesFault: (testCase: JudgedCase) => boolean,
+  matchesFault: (judged: JudgedCase) => boolean,
 ): readonly JudgedCase[] {
   const isExplained = (chat: JudgedCase): boolean => {
     const servingNode = servingNodeOf(chat);

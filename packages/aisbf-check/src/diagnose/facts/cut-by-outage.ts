@@ -12,9 +12,9 @@ const MIN_OUTAGE_MS = 500;
  * @example
  * aisbf-3 has outages. Its stream breaks off at 10.0 s, and it next responds at 13.0 s: true. Had it served a request at 10.1 s: false.
  */
-export function isCutByOutage(view: RunView, testCase: JudgedCase, node: string | undefined): boolean {
+export function isCutByOutage(view: RunView, judged: JudgedCase, node: string | undefined): boolean {
   if (node === undefined) return false;
-  const cutAtMs = decisiveExchange(view, testCase)?.toMs;
+  const cutAtMs = decisiveExchange(view, judged)?.toMs;
   const outageCase = directCasesOn(view, node).find((nodeCase) => dataString(nodeCase, 'pattern') === 'outages');
   if (cutAtMs === undefined || outageCase === undefined) return false;
   // That test case cites the requests that were lost in the outages. A loss after the cut confirms the outage, so the node need only stay

@@ -14,12 +14,12 @@ const TRUNCATION_DEFECTS: readonly string[] = ['no-last-chunk', 'no-terminator']
  * A stream that stops after valid chunks, with no finish reason and no `data: [DONE]`, was cut off.
  * A stream that ends with an error event was not.
  */
-export function isCutStream(view: RunView, testCase: JudgedCase): boolean {
-  if (!failedWith(testCase, 'garbage')) return false;
+export function isCutStream(view: RunView, judged: JudgedCase): boolean {
+  if (!failedWith(judged, 'garbage')) return false;
   // Only the check `streaming` records the defects of a stream. For a result without them, the response itself is parsed.
-  const defects = dataStrings(testCase, 'defects');
+  const defects = dataStrings(judged, 'defects');
   if (defects.length > 0) return defects.every((defect) => TRUNCATION_DEFECTS.includes(defect));
-  const response = decisiveExchange(view, testCase)?.http;
+  const response = decisiveExchange(view, judged)?.http;
   if (response === undefined || !isEventStream(response)) return false;
   return endsEarly(response);
 }

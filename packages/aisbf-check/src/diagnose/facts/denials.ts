@@ -14,11 +14,11 @@ import { hasScopeInMysql, isAdminInMysql } from './stored-permissions.js';
  * @example
  * `402 "Subscription expired"` from a node gives `subscription-expired`. A 403 page of the balancer gives undefined.
  */
-export function denialOfCase(view: RunView, testCase: JudgedCase): Denial | undefined {
-  const exchange = decisiveExchange(view, testCase);
+export function denialOfCase(view: RunView, judged: JudgedCase): Denial | undefined {
+  const exchange = decisiveExchange(view, judged);
   if (exchange === undefined || exchange.reading.isFromGateway || isUnservedPath(exchange)) return undefined;
   // A node rejects a misspelt model with the same message as a user who lacks the admin role, so that message is no denial in this case.
-  if (misspeltModelOf(view, testCase) !== undefined) return undefined;
+  if (misspeltModelOf(view, judged) !== undefined) return undefined;
   return denialOf(responseView(exchange.http));
 }
 
@@ -33,8 +33,8 @@ const DENIALS_OF_KNOWN_TOKEN: readonly (Denial | undefined)[] = [
 ];
 
 /** True if the node knows the token, and denies it this endpoint. */
-export const isOutsideTokenScope = (view: RunView, testCase: JudgedCase): boolean =>
-  DENIALS_OF_KNOWN_TOKEN.includes(denialOfCase(view, testCase));
+export const isOutsideTokenScope = (view: RunView, judged: JudgedCase): boolean =>
+  DENIALS_OF_KNOWN_TOKEN.includes(denialOfCase(view, judged));
 
 /** Returns the permission for whose lack a node denied the request, if the run has read from MySQL that the caller has it. */
 export function wronglyDeniedPermission(view: RunView, judged: JudgedCase): 'role admin' | 'scope api' | 'scope mcp' | undefined {
@@ -51,10 +51,10 @@ export function wronglyDeniedPermission(view: RunView, judged: JudgedCase): 'rol
   }
 }
 
-export const isRefusedAdmin = (view: RunView, testCase: JudgedCase): boolean => wronglyDeniedPermission(view, testCase) === 'role admin';
+export const isRefusedAdmin = (view: RunView, judged: JudgedCase): boolean => wronglyDeniedPermission(view, judged) === 'role admin';
 
 /** Returns the model of the test case's chat, if a node took it for a market reference and found none. */
-export function marketReferenceOf(view: RunView, testCase: JudgedCase): string | undefined {
-  const exchange = decisiveExchange(view, testCase);
+export function marketReferenceOf(view: RunView, judged: JudgedCase): string | undefined {
+  const exchange = decisiveExchange(view, judged);
   return exchange && unknownMarketReferenceIn(exchange);
 }

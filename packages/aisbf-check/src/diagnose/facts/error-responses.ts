@@ -20,10 +20,10 @@ export interface QuotedResponse {
 
 /** Returns the response that decided each test case, if it is an error or the test case found it malformed (`garbage`). */
 export function errorResponsesOf(view: RunView, cases: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
-  return cases.flatMap((testCase) => {
-    const exchange = decisiveExchange(view, testCase);
+  return cases.flatMap((judged) => {
+    const exchange = decisiveExchange(view, judged);
     if (exchange === undefined) return [];
-    return isError(exchange) || hasCode(testCase, 'garbage') ? [exchange] : [];
+    return isError(exchange) || hasCode(judged, 'garbage') ? [exchange] : [];
   });
 }
 

@@ -4,7 +4,7 @@ import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
 // The terms come from the design of experiments. A factor is something that varies between test cases, such as the node. A level is one
-// of its values, such as `aisbf-3`. `testCase.test` holds the fields that identify a test case.
+// of its values, such as `aisbf-3`. `judged.test` holds the fields that identify a test case.
 
 /**
  * The factors whose failure rates are compared. This order breaks ties between suspects.
@@ -48,15 +48,15 @@ export function levelsOf(judged: JudgedCase, factor: FactorName): readonly strin
 }
 
 /** A test case may run on one node and fail because of another, so a node that its result blames comes before the node that served it. */
-function responsibleNodesOf(testCase: JudgedCase): readonly string[] {
+function responsibleNodesOf(judged: JudgedCase): readonly string[] {
   // Some checks blame a list of nodes, and others a single one.
-  if (hasDataField(testCase, 'faultyNodes')) return dataStrings(testCase, 'faultyNodes');
-  const faultyNode = dataString(testCase, 'faultyNode');
+  if (hasDataField(judged, 'faultyNodes')) return dataStrings(judged, 'faultyNodes');
+  const faultyNode = dataString(judged, 'faultyNode');
   if (faultyNode !== undefined) return [faultyNode];
   // A spec records where its step failed. That singles out a node only if the step failed on exactly one node.
-  const failedOn = dataStrings(testCase, 'failedOn');
+  const failedOn = dataStrings(judged, 'failedOn');
   if (failedOn.length === 1 && failedOn[0] !== 'balancer') return failedOn;
-  return toList(servingNodeOf(testCase));
+  return toList(servingNodeOf(judged));
 }
 
 /** These test cases concern all environments at once: their declared Redis prefixes must not overlap, and no key may have another prefix. */
@@ -78,18 +78,18 @@ function environmentOf(judged: JudgedCase): string | undefined {
  * @example
  * The suspects are the nodes aisbf-2 and aisbf-3, and the provider beta. A chat with beta on aisbf-3 involves them. One with alpha does not.
  */
-export function involvesSuspects(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
+export function involvesSuspects(judged: JudgedCase, suspects: readonly Suspect[]): boolean {
   const factors = new Set(suspects.map((suspect) => suspect.factor));
   return [...factors].every((factor) => {
     if (GLOBAL_FACTORS.includes(factor)) return true;
-    const levels = levelsOf(testCase, factor);
+    const levels = levelsOf(judged, factor);
     return suspects.some((suspect) => suspect.factor === factor && levels.includes(suspect.level));
   });
 }
 
 /** True if the test case has a level for each factor of the suspects. Without a node, for example, it says nothing about a suspected node. */
-export const hasFactorsOf = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
-  suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(testCase, factor).length > 0);
+export const hasFactorsOf = (judged: JudgedCase, suspects: readonly Suspect[]): boolean =>
+  suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(judged, factor).length > 0);
 
 /** The fields that together identify a test case. */
 const NAME_FIELDS = ['check', 'node', 'identity', 'route', 'entry', 'part', 'vantage'] as const satisfies readonly (keyof TestCase)[];
@@ -117,5 +117,5 @@ export function fieldsIndependentOf(suspects: readonly Pick<Suspect, 'factor'>[]
   return NAME_FIELDS.filter((field) => !dependentFields.has(field));
 }
 
-export const caseKeyBy = (fields: readonly NameField[], testCase: TestCase): string =>
-  JSON.stringify(fields.map((field) => testCase[field] ?? null));
+export const caseKeyBy = (fields: readonly NameField[], test: TestCase): string =>
+  JSON.stringify(fields.map((field) => test[field] ?? null));

@@ -23,7 +23,7 @@ export function unreportedFailures(view: RunView, diagnosis: Diagnosis): readonl
   if (failures.length === 0) return [];
 
   const { cases: testCases } = view;
-  const coveredCases = testCases.filter((testCase) => isReported(view, diagnosis, testCase) || passedWithExpectedError(view, testCase));
+  const coveredCases = testCases.filter((judged) => isReported(view, diagnosis, judged) || passedWithExpectedError(view, judged));
   const coveredProbeKeys = new Set(coveredCases.flatMap(({ result }) => result.evidence));
   const suspects = diagnosis.findings.flatMap(({ culprits }) => culprits);
   const involvesSuspect = (failure: Observation): boolean => suspects.some((suspect) => mayHaveCaused(suspect, failure));
@@ -64,10 +64,10 @@ function failsOnHealthyCluster({ ctx: { contract } }: RunView, { question: reque
 }
 
 /** True if the test case failed, or if a finding lists it as an effect, as when the fault left it inconclusive. */
-function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagnosis, testCase: JudgedCase): boolean {
-  if (isFailedCase(testCase)) return true;
+function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagnosis, judged: JudgedCase): boolean {
+  if (isFailedCase(judged)) return true;
   // Failures on aisbf-3 can start a cooldown. The finding names only aisbf-3, so the 503 of aisbf-1 is still news.
-  return idsExplainedByFindings.has(testCase.id) && !wasRefusedForCooldown(testCase, view);
+  return idsExplainedByFindings.has(judged.id) && !wasRefusedForCooldown(judged, view);
 }
 
 export const passedWithExpectedError = ({ ctx }: RunView, judged: JudgedCase): boolean =>

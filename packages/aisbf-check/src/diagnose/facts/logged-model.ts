@@ -11,8 +11,8 @@ function acceptedSpellingOf({ ctx: { contract } }: RunView, sent: string): strin
   return model && contract.spellModel(model);
 }
 
-const isFromLog = (view: RunView, testCase: JudgedCase, model: string): boolean =>
-  specOfCase(view, testCase)?.steps.some(({ action }) => action.kind === 'chat' && action.isModelLogged && action.model === model) === true;
+const isFromLog = (view: RunView, judged: JudgedCase, model: string): boolean =>
+  specOfCase(view, judged)?.steps.some(({ action }) => action.kind === 'chat' && action.isModelLogged && action.model === model) === true;
 
 /**
  * A spec can replay a request from an application's log, whose model is then sent exactly as it is spelt
@@ -21,8 +21,8 @@ const isFromLog = (view: RunView, testCase: JudgedCase, model: string): boolean 
  * @example
  * The log has `rotation:support`, and AISBF needs a slash. The result is `{ sent: 'rotation:support', accepted: 'rotation/support' }`.
  */
-export function misspeltModelOf(view: RunView, testCase: JudgedCase): Spellings | undefined {
-  const chat = decisiveChat(view, testCase);
+export function misspeltModelOf(view: RunView, judged: JudgedCase): Spellings | undefined {
+  const chat = decisiveChat(view, judged);
   if (chat === undefined) return undefined;
   const sent = modelInBodyOf(chat) ?? '';
   const { meaning, status = 0 } = chat.reading;
@@ -33,6 +33,6 @@ export function misspeltModelOf(view: RunView, testCase: JudgedCase): Spellings 
     const wasRejectedByNode = !meaning.reachedProvider && [400, 404].includes(status);
     return wasRejectedByNode ? ifDifferent(routeOfPath.accepted) : undefined;
   }
-  const isMalformedInLog = meaning.code === 'model-malformed' && isFromLog(view, testCase, sent);
+  const isMalformedInLog = meaning.code === 'model-malformed' && isFromLog(view, judged, sent);
   return isMalformedInLog ? ifDifferent(acceptedSpellingOf(view, sent)) : undefined;
 }

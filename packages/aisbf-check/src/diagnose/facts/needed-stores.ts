@@ -28,7 +28,7 @@ export interface NeededStores {
   readonly byToken: readonly string[];
 }
 
-export type StoresOf = (testCase: JudgedCase) => NeededStores;
+export type StoresOf = (judged: JudgedCase) => NeededStores;
 
 /** True if the identity or dashboard account with this id is a user. Users are rows of the database. */
 function isInDatabase(view: RunView, id: string | undefined): boolean {

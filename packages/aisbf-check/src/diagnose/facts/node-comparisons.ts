@@ -31,30 +31,30 @@ const directCasesByKey = memoizePerObject((view: RunView) => mapByKnownKey(view.
  * @example
  * For admin's chat over the route `support` through the balancer, it returns admin's chats over `support` on aisbf-1, aisbf-2 and aisbf-3.
  */
-export function sameCaseOnEachNode(view: RunView, testCase: JudgedCase): readonly JudgedCase[] {
+export function sameCaseOnEachNode(view: RunView, judged: JudgedCase): readonly JudgedCase[] {
   // Several checks judge the same chat, so chats are matched by route and identity alone.
-  if (isChat(testCase)) return sameChatOnEachNode(view, testCase);
-  return directCasesByKey(view).get(keyWithoutNode(testCase)) ?? [];
+  if (isChat(judged)) return sameChatOnEachNode(view, judged);
+  return directCasesByKey(view).get(keyWithoutNode(judged)) ?? [];
 }
 
-export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean => sameCaseOnEachNode(view, testCase).some(isPassedCase);
+export const passesOnSomeNode = (view: RunView, judged: JudgedCase): boolean => sameCaseOnEachNode(view, judged).some(isPassedCase);
 
-export function passesOnEveryNode(view: RunView, testCase: JudgedCase): boolean {
-  const onNodes = sameCaseOnEachNode(view, testCase);
+export function passesOnEveryNode(view: RunView, judged: JudgedCase): boolean {
+  const onNodes = sameCaseOnEachNode(view, judged);
   return onNodes.length > 0 && onNodes.every(isPassedCase);
 }
 
 /** True if a test of a token passes on more than half of the nodes. Nodes that are unreachable or accept any token do not count. */
-export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
-  const countedCases = sameCaseOnEachNode(view, testCase).filter((onNode) => isOnTokenCheckingNode(view, onNode));
+export function passesOnMostNodes(view: RunView, judged: JudgedCase): boolean {
+  const countedCases = sameCaseOnEachNode(view, judged).filter((onNode) => isOnTokenCheckingNode(view, onNode));
   return countedCases.filter(isPassedCase).length > countedCases.length / 2;
 }
 
 /** True if the test case failed in every attempt. If it was not repeated, it must have failed on every node of a cluster with several. */
-export function failsRepeatedly(view: RunView, testCase: JudgedCase): boolean {
-  const { attempts } = testCase;
+export function failsRepeatedly(view: RunView, judged: JudgedCase): boolean {
+  const { attempts } = judged;
   if (attempts !== undefined) return attempts.failed === attempts.of;
-  return probedNodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(isFailedCase);
+  return probedNodesOf(view).length > 1 && sameCaseOnEachNode(view, judged).every(isFailedCase);
 }
 
 /**
@@ -63,10 +63,10 @@ export function failsRepeatedly(view: RunView, testCase: JudgedCase): boolean {
  * @example
  * A chat is rejected through the balancer, and directly on aisbf-3. It returns true unless the balancer says that another node served it.
  */
-export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
-  const servingNode = servingNodeOf(testCase);
+export function failsDirectlyToo(view: RunView, judged: JudgedCase): boolean {
+  const servingNode = servingNodeOf(judged);
   const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.test.node;
-  return sameCaseOnEachNode(view, testCase).some((direct) => failsWithSameCode(direct, testCase) && mayHaveServed(direct));
+  return sameCaseOnEachNode(view, judged).some((direct) => failsWithSameCode(direct, judged) && mayHaveServed(direct));
 }
 
 /** True if the chat passes directly on some node, and fails on none. */

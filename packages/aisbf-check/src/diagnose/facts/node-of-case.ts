@@ -15,17 +15,17 @@ const isOnOneOf = (nodes: ReadonlySet<string>, { test: { node } }: JudgedCase): 
 export const hasOneNode = (view: RunView): boolean => probedNodesOf(view).length === 1;
 
 /** True if the node is reachable and checks tokens, so that its responses are evidence about a token. */
-export const isOnTokenCheckingNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), testCase);
+export const isOnTokenCheckingNode = (view: RunView, judged: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), judged);
 
-export const isOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesWithoutAuth(view), testCase);
+export const isOnNodeWithoutAuth = (view: RunView, judged: JudgedCase): boolean => isOnOneOf(nodesWithoutAuth(view), judged);
 
-export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
+export const isOnUnreachableNode = (view: RunView, judged: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), judged);
 
 /** True if the node never responds, or completes no chat. */
-export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(brokenNodes(view), testCase);
+export const isOnBrokenNode = (view: RunView, judged: JudgedCase): boolean => isOnOneOf(brokenNodes(view), judged);
 
 /** True if the node does not use the shared MySQL database. */
-export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
+export const isOnOtherDatabase = (view: RunView, judged: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), judged);
 
 /**
  * Returns the pattern of the failures on the test case's node, such as `always`, `outages` or `stopped` (it worked, and then failed to the end).

@@ -22,8 +22,8 @@ const nodesOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(c
  * True if the test case shows whether a node responds to requests. The check `tls` only opens a connection, so its test cases count only
  * if they found a bad certificate, which prevents responses.
  */
-export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
-  !isOfCheck(testCase, 'tls') || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
+export const showsWhetherNodeResponds = (judged: JudgedCase): boolean =>
+  !isOfCheck(judged, 'tls') || failedWith(judged, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
 
 /**
  * Finds the nodes that never responded: the health probe got no response, nothing passed, and every failure is a missing response.
@@ -49,8 +49,7 @@ export const brokenNodes = memoizePerObject(
 );
 
 /** True if the node accepted the request, but did not respond in time. `class` says why a response is missing, such as `reset`. */
-export const timedOut = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'no-answer') && isTimeout(dataString(testCase, 'class') ?? '');
+export const timedOut = (judged: JudgedCase): boolean => failedWith(judged, 'no-answer') && isTimeout(dataString(judged, 'class') ?? '');
 
 /** True if these test cases include a passed test of new connections to a node. */
 export const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
@@ -67,7 +66,7 @@ export const nodesWithoutAuth = memoizePerObject(
 );
 
 /** The code `let-in` means that a node served a caller that it should have rejected. */
-const wasWronglyAccepted = (testCase: JudgedCase): boolean => failedWith(testCase, 'let-in');
+const wasWronglyAccepted = (judged: JudgedCase): boolean => failedWith(judged, 'let-in');
 
 /** `evidence` has the key of each request, which begins with its method and path. */
 const requestsHealth = ({ result }: JudgedCase): boolean => result.evidence.some((key) => key.startsWith('GET /health '));
@@ -78,7 +77,7 @@ function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
   // The test cases that name no identity include those that send no token or a made-up one.
   const withoutValidToken = authCases.filter(({ test }) => test.identity === undefined);
   // A proxy or a patch may leave `/health` open while everything else needs a token, so it counts only if nothing else was tested.
-  const onOtherPaths = withoutValidToken.filter((testCase) => !requestsHealth(testCase));
+  const onOtherPaths = withoutValidToken.filter((judged) => !requestsHealth(judged));
   const countedCases = onOtherPaths.length > 0 ? onOtherPaths : withoutValidToken;
   return countedCases.filter(wasWronglyAccepted);
 }
@@ -89,7 +88,7 @@ function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
  * without a valid token are sent last, so a run may lack them.
  */
 function confirmedReportsOfDisabledAuth(view: RunView): readonly JudgedCase[] {
-  const reports = tokenAcceptanceCases(view).filter((testCase) => dataString(testCase, 'refusal') === 'authentication-off');
+  const reports = tokenAcceptanceCases(view).filter((judged) => dataString(judged, 'refusal') === 'authentication-off');
   return reports.filter(({ test }) => directCasesOn(view, test.node ?? '').some(wasWronglyAccepted));
 }
 
@@ -115,5 +114,5 @@ export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<
  */
 export const nodesOnOtherDatabase = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const cases = casesOfCheck(view, 'shared-database');
-  return nodesOf(cases.filter((testCase) => failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written')));
+  return nodesOf(cases.filter((judged) => failedWith(judged, 'row-not-seen', 'token-unknown', 'usage-not-written')));
 });

@@ -73,7 +73,7 @@ export function controlChatsBlameNode(view: RunView, node: string): boolean {
 /** Returns the control chats that failed on this node, although their provider completed a chat on some node. */
 export function failedControlChats(view: RunView, node: string): readonly Exchange[] {
   // Test cases that got no response describe that problem better, so lost chats count only on a node without such test cases.
-  const doLostChatsCount = !directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer'));
+  const doLostChatsCount = !directCasesOn(view, node).some((judged) => failedWith(judged, 'no-answer'));
   const hasFailed = (chat: Exchange): boolean => gotBrokenResponseFromNode(chat) || (doLostChatsCount && wasLost(chat));
   return recordedChatsTo(view, node).filter((chat) => isControlOfWorkingProvider(view, chat) && hasFailed(chat));
 }

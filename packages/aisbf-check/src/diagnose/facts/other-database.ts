@@ -28,17 +28,17 @@ const SHARED_DATABASE_CHECKS: readonly CheckId[] = ['shared-database', 'migratio
  * @example
  * The token of the user alice gets `403 "Invalid authentication token"`: true. A chat with a global token times out: false.
  */
-export function isEffectOfOtherDatabase(view: RunView, testCase: JudgedCase): boolean {
-  if (isOfCheck(testCase, ...SHARED_DATABASE_CHECKS)) return true;
-  if (isFailedOrBlockedLogin(testCase)) return true;
-  if (isUserTokenUnknown(view, testCase) || neededChatWasRejected(testCase)) return true;
-  return isUserCaseOrUsersEntry(view, testCase) && isBlockedByOtherFailure(testCase);
+export function isEffectOfOtherDatabase(view: RunView, judged: JudgedCase): boolean {
+  if (isOfCheck(judged, ...SHARED_DATABASE_CHECKS)) return true;
+  if (isFailedOrBlockedLogin(judged)) return true;
+  if (isUserTokenUnknown(view, judged) || neededChatWasRejected(judged)) return true;
+  return isUserCaseOrUsersEntry(view, judged) && isBlockedByOtherFailure(judged);
 }
 
 /** True if a node rejected a user's token because it does not know it. Some results record in `kind` that the token is a user's. */
-export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean {
-  if (!isUnknownToken(testCase)) return false;
-  return isUserCaseOrUsersEntry(view, testCase) || dataString(testCase, 'kind') === 'user';
+export function isUserTokenUnknown(view: RunView, judged: JudgedCase): boolean {
+  if (!isUnknownToken(judged)) return false;
+  return isUserCaseOrUsersEntry(view, judged) || dataString(judged, 'kind') === 'user';
 }
 
 function isUserCaseOrUsersEntry(view: RunView, judged: JudgedCase): boolean {
@@ -52,13 +52,13 @@ function isUserCaseOrUsersEntry(view: RunView, judged: JudgedCase): boolean {
 }
 
 /** True if the test case is inconclusive because it needed a chat, and the node rejected that chat's token. */
-const neededChatWasRejected = (testCase: JudgedCase): boolean =>
-  testCase.result.status === 'unknown' && dataString(testCase, 'chat') === 'refused';
+const neededChatWasRejected = (judged: JudgedCase): boolean =>
+  judged.result.status === 'unknown' && dataString(judged, 'chat') === 'refused';
 
 /** A dashboard login writes to the database. A read-only replica rejects the write, and the node then returns an error. */
-function isFailedOrBlockedLogin(testCase: JudgedCase): boolean {
-  if (!isOfCheck(testCase, 'dashboard-session')) return false;
-  return failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase);
+function isFailedOrBlockedLogin(judged: JudgedCase): boolean {
+  if (!isOfCheck(judged, 'dashboard-session')) return false;
+  return failedWith(judged, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(judged);
 }
 
 /**
@@ -70,8 +70,8 @@ function isFailedOrBlockedLogin(testCase: JudgedCase): boolean {
  */
 export const casesIfAllUsersUnknown = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
   if (isDatabaseOfNodesKnown(view)) return new Set();
-  const userTokenCases = tokenAcceptanceCases(view).filter((testCase) => isUserCase(view, testCase));
-  const cases = userTokenCases.filter((testCase) => isOnTokenCheckingNode(view, testCase));
+  const userTokenCases = tokenAcceptanceCases(view).filter((judged) => isUserCase(view, judged));
+  const cases = userTokenCases.filter((judged) => isOnTokenCheckingNode(view, judged));
   const hasSeveralUsers = new Set(cases.map(({ test }) => test.identity)).size > 1;
   return new Set(hasSeveralUsers && cases.every(isUnknownToken) ? cases : []);
 });

@@ -81,17 +81,17 @@ export function failsRegardlessOfRequest(view: RunView, node: string, sample: Ju
   const nodeCases = directCasesOn(view, node);
   // A client rate limit counts a caller's requests before they reach a route, so even a single such rejection involves no provider.
   if (isClientRateLimited(sample)) return nodeCases.some(isClientRateLimited);
-  const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, sample));
+  const sameFailures = nodeCases.filter((judged) => failsWithSameCode(judged, sample));
   if (sameFailures.length === 0) return false;
   const failsWithoutProvider = sameFailures.some((failure) => !isChat(failure));
   if (failsWithoutProvider) return true;
   // Only chats fail, which a provider can cause. The exception is slowness: if no chat meets its latency limit, the node as a whole is slow.
-  const meetsSomeLatencyLimit = nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && isPassedCase(testCase));
+  const meetsSomeLatencyLimit = nodeCases.some((judged) => isOfCheck(judged, 'latency') && isPassedCase(judged));
   return failedWith(sample, 'too-slow') && !meetsSomeLatencyLimit;
 }
 
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */
-export function isClientRateLimited(testCase: JudgedCase): boolean {
-  if (failedWith(testCase, 'rate-limited')) return dataString(testCase, 'by') === 'client';
-  return failedWith(testCase, 'unexpected-status', 'gateway-error') && dataNumber(testCase, 'status') === 429;
+export function isClientRateLimited(judged: JudgedCase): boolean {
+  if (failedWith(judged, 'rate-limited')) return dataString(judged, 'by') === 'client';
+  return failedWith(judged, 'unexpected-status', 'gateway-error') && dataNumber(judged, 'status') === 429;
 }

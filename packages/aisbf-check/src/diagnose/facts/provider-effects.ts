@@ -11,31 +11,31 @@ import { isProviderCode } from './controls.js';
  * did not complete. It does not explain a chat with beta whose token was rejected.
  */
 export function casesExplainedByProvider(view: RunView, provider: string, onlyOnNode?: string): readonly JudgedCase[] {
-  return view.cases.filter((testCase) => {
-    if (onlyOnNode !== undefined && wasServedByOtherNode(testCase, onlyOnNode)) return false;
-    const providers = providersOf(testCase);
-    if (providers.length === 0) return isStoreCaseThatLostItsChat(testCase, onlyOnNode);
-    return providers.includes(provider) && mayBeProvidersFault(testCase);
+  return view.cases.filter((judged) => {
+    if (onlyOnNode !== undefined && wasServedByOtherNode(judged, onlyOnNode)) return false;
+    const providers = providersOf(judged);
+    if (providers.length === 0) return isStoreCaseThatLostItsChat(judged, onlyOnNode);
+    return providers.includes(provider) && mayBeProvidersFault(judged);
   });
 }
 
-function wasServedByOtherNode(testCase: JudgedCase, node: string): boolean {
-  const servingNode = servingNodeOf(testCase);
+function wasServedByOtherNode(judged: JudgedCase, node: string): boolean {
+  const servingNode = servingNodeOf(judged);
   return servingNode !== undefined && servingNode !== node;
 }
 
-function mayBeProvidersFault(testCase: JudgedCase): boolean {
+function mayBeProvidersFault(judged: JudgedCase): boolean {
   // A test case that did not fail counts only if a failure kept it from a result.
-  if (!isFailedCase(testCase)) return isBlockedByOtherFailure(testCase) || neededChatFailed(testCase);
+  if (!isFailedCase(judged)) return isBlockedByOtherFailure(judged) || neededChatFailed(judged);
   // A provider can cause a rate limit, among other codes. But `by: 'client'` marks the node's own limit on this tool's requests.
-  const hitClientRateLimit = dataString(testCase, 'by') === 'client';
-  return isProviderCode(testCase.result.code) && !hitClientRateLimit;
+  const hitClientRateLimit = dataString(judged, 'by') === 'client';
+  return isProviderCode(judged.result.code) && !hitClientRateLimit;
 }
 
 /** An inconclusive test case records in `chat` why a chat that it needed did not complete. A refused token is not the provider's fault. */
-function neededChatFailed(testCase: JudgedCase): boolean {
-  if (testCase.result.status !== 'unknown') return false;
-  const chatProblem = dataString(testCase, 'chat');
+function neededChatFailed(judged: JudgedCase): boolean {
+  if (judged.result.status !== 'unknown') return false;
+  const chatProblem = dataString(judged, 'chat');
   return chatProblem !== undefined && chatProblem !== 'refused';
 }
 
@@ -43,10 +43,10 @@ function neededChatFailed(testCase: JudgedCase): boolean {
  * The checks of the cache and the database watch what a completed chat writes there. True if that chat failed, or was skipped so that the
  * node would not start a cooldown. Such a test case may name no provider, so any failing provider is taken to explain it.
  */
-function isStoreCaseThatLostItsChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
-  const chatWasSkipped = testCase.result.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
-  const lostItsChat = chatWasSkipped || neededChatFailed(testCase);
+function isStoreCaseThatLostItsChat(judged: JudgedCase, onlyOnNode: string | undefined): boolean {
+  const chatWasSkipped = judged.result.status === 'not-evaluated' && dataString(judged, 'because') === 'would-trip-cooldown';
+  const lostItsChat = chatWasSkipped || neededChatFailed(judged);
   // The test cases of `prefix-isolation` belong to no node, so only a provider that fails on every node explains them.
-  if (isOfCheck(testCase, 'prefix-isolation')) return lostItsChat && onlyOnNode === undefined;
-  return lostItsChat && isOfCheck(testCase, 'shared-cache', 'shared-database');
+  if (isOfCheck(judged, 'prefix-isolation')) return lostItsChat && onlyOnNode === undefined;
+  return lostItsChat && isOfCheck(judged, 'shared-cache', 'shared-database');
 }

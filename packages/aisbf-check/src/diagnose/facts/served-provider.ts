@@ -4,7 +4,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 // A chat over a rotation may be served by any of several providers. Some providers name themselves in their completions, which a result
 // records as `servedProvider`. Others never do.
 
-const hasCompleted = (testCase: JudgedCase): boolean => dataString(testCase, 'meaning') === 'completed';
+const hasCompleted = (judged: JudgedCase): boolean => dataString(judged, 'meaning') === 'completed';
 
 /**
  * Returns the providers that can be relied on to name themselves: some completion names them, and so does every completion of a route that
@@ -15,11 +15,11 @@ const hasCompleted = (testCase: JudgedCase): boolean => dataString(testCase, 'me
  */
 export function selfIdentifyingProviders(cases: readonly JudgedCase[]): ReadonlySet<string> {
   const completions = cases.filter(hasCompleted);
-  const selfIdentifying = new Set(completions.flatMap((testCase) => dataString(testCase, 'servedProvider') ?? []));
-  for (const testCase of completions) {
-    const [provider, ...alternatives] = providersOf(testCase);
+  const selfIdentifying = new Set(completions.flatMap((judged) => dataString(judged, 'servedProvider') ?? []));
+  for (const judged of completions) {
+    const [provider, ...alternatives] = providersOf(judged);
     const isOnlyCandidate = provider !== undefined && alternatives.length === 0;
-    if (isOnlyCandidate && dataString(testCase, 'servedProvider') === undefined) selfIdentifying.delete(provider);
+    if (isOnlyCandidate && dataString(judged, 'servedProvider') === undefined) selfIdentifying.delete(provider);
   }
   return selfIdentifying;
 }
@@ -31,12 +31,12 @@ export function selfIdentifyingProviders(cases: readonly JudgedCase[]): Readonly
  * @example
  * A rotation of alpha and beta completes without a name, and alpha always names itself. The result is beta.
  */
-export function possibleServingProviders(testCase: JudgedCase, selfIdentifying: ReadonlySet<string>): readonly string[] {
-  if (isNodesOwnError(testCase)) return [];
-  const served = dataString(testCase, 'servedProvider');
+export function possibleServingProviders(judged: JudgedCase, selfIdentifying: ReadonlySet<string>): readonly string[] {
+  if (isNodesOwnError(judged)) return [];
+  const served = dataString(judged, 'servedProvider');
   if (served !== undefined) return [served];
-  const candidates = [...new Set(providersOf(testCase))];
-  if (!hasCompleted(testCase)) return candidates;
+  const candidates = [...new Set(providersOf(judged))];
+  if (!hasCompleted(judged)) return candidates;
   const anonymousCandidates = candidates.filter((provider) => !selfIdentifying.has(provider));
   return anonymousCandidates.length > 0 ? anonymousCandidates : candidates;
 }

@@ -44,16 +44,16 @@ export const servedTestsOf = memoizePerObject((view: RunView): readonly ServedTe
   const chatsByKey = mapByKnownKey(chatsOf(view).filter(isCompleted), ({ request }) => request.key);
   const declared = view.cases.filter(({ test }) => declaredSpecNameOf(cluster, test) !== undefined);
   const acceptedChats = new Set<Exchange>();
-  const served = declared.flatMap((test) =>
-    test.result.evidence
+  const served = declared.flatMap((judged) =>
+    judged.result.evidence
       .flatMap((key) => chatsByKey.get(key) ?? [])
       .flatMap((chat) => {
         const call = testOfRouteChat(chat.request);
         if (call === undefined) return [];
         const service = serviceOfChat(view, chat);
-        const spec = specOf(cluster, test.test);
+        const spec = specOf(cluster, judged.test);
         if (spec !== undefined && service.passedOver.length > 0 && acceptsSpare(spec, service)) acceptedChats.add(chat);
-        return { ...service, call, node: nodeOfChat(chat), test, chat };
+        return { ...service, call, node: nodeOfChat(chat), test: judged, chat };
       }),
   );
   // An entry of `routes` may use the chat of a spec.

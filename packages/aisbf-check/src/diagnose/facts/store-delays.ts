@@ -20,22 +20,22 @@ export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
   if (isDelayClusterWide) return delayed;
   // Otherwise a node may have a problem of its own. So only chats count, which use both stores, and only on nodes that pass `/health`.
   const healthy = healthyNodes(view);
-  return delayed.filter((testCase) => isChat(testCase) && isOnNodesOrOnNone(healthy, testCase));
+  return delayed.filter((judged) => isChat(judged) && isOnNodesOrOnNone(healthy, judged));
 }
 
 /** A gateway or the balancer reports an error when it gives up waiting for a node. */
-const isDelayed = (testCase: JudgedCase): boolean => isSlowOrTimedOut(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed');
+const isDelayed = (judged: JudgedCase): boolean => isSlowOrTimedOut(judged) || failedWith(judged, 'gateway-error', 'balancer-failed');
 
 /** Adds the test cases that delayed chats left without a result: the run skips further chats once some hang, and other tests need a chat. */
 export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
   const delayed = casesDelayedByStore(view);
   if (!delayed.some(isChat)) return delayed;
-  const blocked = casesStoreMayAffect(view).filter((testCase) => isBlockedByOtherFailure(testCase) || itsChatGotNoResponse(testCase));
+  const blocked = casesStoreMayAffect(view).filter((judged) => isBlockedByOtherFailure(judged) || itsChatGotNoResponse(judged));
   return [...delayed, ...blocked];
 }
 
 /** A test of the cache, for example, first sends a chat. If that does not complete, its result records why in the field `chat`. */
-const itsChatGotNoResponse = (testCase: JudgedCase): boolean => dataString(testCase, 'chat') === 'no-answer';
+const itsChatGotNoResponse = (judged: JudgedCase): boolean => dataString(judged, 'chat') === 'no-answer';
 
 function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
   const passedHealthCases = healthCases(view).filter(isPassedCase);
@@ -52,5 +52,5 @@ const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string
 function casesStoreMayAffect(view: RunView): readonly JudgedCase[] {
   // `slowSpecs` are the user's own tests that were too slow. The diagnosis keeps them apart from the other test cases.
   const { cases, slowSpecs = [] } = view;
-  return [...cases, ...slowSpecs].filter((testCase) => isOnNodesOrOnNone(nodesStoreMayAffect(view), testCase));
+  return [...cases, ...slowSpecs].filter((judged) => isOnNodesOrOnNone(nodesStoreMayAffect(view), judged));
 }

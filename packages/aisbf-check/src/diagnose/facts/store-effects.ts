@@ -21,18 +21,18 @@ import { timedOut } from './node-states.js';
 // All nodes share two stores, MySQL and Redis. These functions select the test cases that go wrong when a store fails, so that one
 // finding about the store can explain them all. A test case is "blocked" if another failure kept it from a result.
 
-export const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(testCase) || failedWith(testCase, 'too-slow');
+export const isSlowOrTimedOut = (judged: JudgedCase): boolean => timedOut(judged) || failedWith(judged, 'too-slow');
 
-const has5xxStatus = (testCase: JudgedCase): boolean => dataNumber(testCase, 'status') >= 500;
+const has5xxStatus = (judged: JudgedCase): boolean => dataNumber(judged, 'status') >= 500;
 
 /** The code `internal-error` is a node's own error. It counts with any status, because a stream reports it after status 200. */
-export function isServerError(testCase: JudgedCase): boolean {
-  if (failedWith(testCase, 'internal-error')) return true;
-  return failedWith(testCase, 'unexpected-status') && has5xxStatus(testCase);
+export function isServerError(judged: JudgedCase): boolean {
+  if (failedWith(judged, 'internal-error')) return true;
+  return failedWith(judged, 'unexpected-status') && has5xxStatus(judged);
 }
 
-export const failsOrHangs = (testCase: JudgedCase): boolean =>
-  isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
+export const failsOrHangs = (judged: JudgedCase): boolean =>
+  isServerError(judged) || failedWith(judged, 'no-answer', 'gateway-error', 'too-slow');
 
 /** True if the test case ran on one of these nodes, or names no node, as when it goes through the balancer. */
 export const isOnNodesOrOnNone = (nodes: ReadonlySet<string | undefined>, { test: { node } }: JudgedCase): boolean =>
@@ -63,7 +63,7 @@ function needsDatabase(view: RunView, judged: JudgedCase): boolean {
  * A request with the token of the user alice gets 500, so it is returned. The same 500 for the global token `ops` is not.
  */
 export function failedDatabaseLookups(view: RunView): readonly JudgedCase[] {
-  const lookups = view.cases.filter((testCase) => needsDatabase(view, testCase));
+  const lookups = view.cases.filter((judged) => needsDatabase(view, judged));
   return lookups.filter((lookup) => failsOrHangs(lookup) || failedWith(lookup, 'login-failed'));
 }
 
@@ -75,10 +75,10 @@ export function effectsOfFailedDbLookups(view: RunView): readonly JudgedCase[] {
   const affectedNodes = probedNodesOf(view).filter((node) => nodesOfLookups.has(node));
   const affectedNodeSet = new Set(affectedNodes);
   // Any slow request counts, because AISBF also reads the database for listings, and serves nothing else while it waits.
-  const waitedForDatabase = (testCase: JudgedCase): boolean => isSlowOrTimedOut(testCase) && isOnNodesOrOnNone(affectedNodeSet, testCase);
+  const waitedForDatabase = (judged: JudgedCase): boolean => isSlowOrTimedOut(judged) && isOnNodesOrOnNone(affectedNodeSet, judged);
   return [
     ...lookups,
-    ...view.cases.filter((testCase) => isBlockedByOtherFailure(testCase) || waitedForDatabase(testCase)),
+    ...view.cases.filter((judged) => isBlockedByOtherFailure(judged) || waitedForDatabase(judged)),
     // These had no working node to compare with, went through the balancer to an affected node, or needed its cache entry.
     ...casesWithoutPeerNodes(view),
     ...balancerReadsExplainedBy(view, affectedNodes),
@@ -96,7 +96,7 @@ export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
   const userCases = view.cases.filter(({ test }) => isUser(view, test.identity) && test.part !== 'row');
   if (userCases.some(isPassedCase)) return [];
   return userCases.filter(
-    (testCase) => failedWith(testCase, 'internal-error', 'unexpected-status', 'no-answer') || isBlockedByOtherFailure(testCase),
+    (judged) => failedWith(judged, 'internal-error', 'unexpected-status', 'no-answer') || isBlockedByOtherFailure(judged),
   );
 }
 
@@ -118,7 +118,7 @@ const REDIS_CHECKS: readonly CheckId[] = ['redis-health', 'shared-cache', 'prefi
 /** Returns the test cases of the Redis checks that could not reach a store, or that another failure kept from a result. */
 export function cacheCasesBlockedByRedis(view: RunView): readonly JudgedCase[] {
   const redisCases = REDIS_CHECKS.flatMap((check) => casesOfCheck(view, check));
-  return redisCases.filter((testCase) => isBlockedByOtherFailure(testCase) || hasCode(testCase, 'store-unreachable'));
+  return redisCases.filter((judged) => isBlockedByOtherFailure(judged) || hasCode(judged, 'store-unreachable'));
 }
 
 /** Returns the store, `mysql` or `redis`, that a test case could not reach. Returns undefined if that is not its result. */

@@ -21,34 +21,34 @@ import { requestSeriesOfComponent } from './failure-patterns.js';
 // and the `setting` of the cluster file that holds the store's URL, such as `redis.url`.
 
 /** A result without a `setting` is taken to be about MySQL. */
-export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
-  dataString(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
+export const storeNameOf = (judged: JudgedCase): 'Redis' | 'MySQL' =>
+  dataString(judged, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
 
 /** True if the store rejected the account from the cluster file, or denied it a permission. If `classes` are given, the error must be of one of them. */
-export function isAccessError(testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean {
-  if (!hasCode(testCase, 'store-access')) return false;
-  return classes.length === 0 || hasErrorClass(testCase, ...classes);
+export function isAccessError(judged: JudgedCase, ...classes: readonly ErrorClass[]): boolean {
+  if (!hasCode(judged, 'store-access')) return false;
+  return classes.length === 0 || hasErrorClass(judged, ...classes);
 }
 
-const messageOf = (testCase: JudgedCase): string => dataString(testCase, 'message') ?? '';
+const messageOf = (judged: JudgedCase): string => dataString(judged, 'message') ?? '';
 
-export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(messageOf(testCase));
+export const storeErrorMatches = (judged: JudgedCase, pattern: RegExp): boolean => pattern.test(messageOf(judged));
 
 /** True for an error that only Redis in cluster mode returns, such as `MOVED` or `CROSSSLOT`. */
-export const isRedisClusterError = (testCase: JudgedCase): boolean => knownStoreError(messageOf(testCase))?.id === 'redis-cluster';
+export const isRedisClusterError = (judged: JudgedCase): boolean => knownStoreError(messageOf(judged))?.id === 'redis-cluster';
 
-export function isAccountLocked(testCase: JudgedCase): boolean {
+export function isAccountLocked(judged: JudgedCase): boolean {
   // `basis` describes the response that decided the result. If MySQL sent it, its `status` is MySQL's error number.
-  const errorNumber = testCase.basis?.status;
-  return classifyError({ store: 'mysql', text: messageOf(testCase), errorNumber }) === 'account-locked';
+  const errorNumber = judged.basis?.status;
+  return classifyError({ store: 'mysql', text: messageOf(judged), errorNumber }) === 'account-locked';
 }
 
-export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(dataString(testCase, 'message'));
+export const isMissingInSchema = (judged: JudgedCase): boolean => isMissingTableOrColumnError(dataString(judged, 'message'));
 
 /** True if an SQL statement failed that this run sent to MySQL itself, as opposed to a request to a node. */
-export function isFailedStatement(testCase: JudgedCase): boolean {
-  const queriesMysqlItself = isOfCheck(testCase, 'shared-database', 'migration-level') && !hasNode(testCase);
-  return queriesMysqlItself && failedWith(testCase, 'query-failed');
+export function isFailedStatement(judged: JudgedCase): boolean {
+  const queriesMysqlItself = isOfCheck(judged, 'shared-database', 'migration-level') && !hasNode(judged);
+  return queriesMysqlItself && failedWith(judged, 'query-failed');
 }
 
 /** True if MySQL answered at least one of this run's own statements. */

@@ -20,14 +20,14 @@ export function testsSurviveOn(view: RunView, node: string, provider: string): b
   const worksThere = (other: string): boolean =>
     other !== provider &&
     providerControlsOf(view).some((control) => control.node === node && control.provider === other && control.outcome === 'ok');
-  function survives(test: JudgedCase): boolean {
-    if (isPassedCase(test)) return true;
-    const chat = decisiveChat(view, test);
-    return isFailedCase(test) ? chat !== undefined && isCompleted(chat) : respondersOf(test).some(worksThere);
+  function survives(judged: JudgedCase): boolean {
+    if (isPassedCase(judged)) return true;
+    const chat = decisiveChat(view, judged);
+    return isFailedCase(judged) ? chat !== undefined && isCompleted(chat) : respondersOf(judged).some(worksThere);
   }
   return view.cases
     .filter((judged) => (judged.test.node ?? node) === node && providersOf(judged).includes(provider))
-    .filter((test) => isDeclared(view, test))
+    .filter((judged) => isDeclared(view, judged))
     .every(survives);
 }
 
@@ -39,7 +39,9 @@ export interface StrayError extends ProviderFailure {
 function isUnrepeatedRateLimit(view: RunView, { provider, chat }: ProviderFailure): boolean {
   const { code, detail } = chat.reading.meaning;
   if (probedNodesOf(view).length > 1 || (code !== 'upstream-rate-limited' && quotedStatusIn(detail) !== 429)) return false;
-  const hasFailedTest = view.cases.some((test) => isFailedCase(test) && decisiveChat(view, test) === chat && isDeclared(view, test));
+  const hasFailedTest = view.cases.some(
+    (judged) => isFailedCase(judged) && decisiveChat(view, judged) === chat && isDeclared(view, judged),
+  );
   return !hasFailedTest && !neverCompletes(view, provider);
 }
 

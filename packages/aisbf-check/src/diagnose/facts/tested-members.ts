@@ -6,7 +6,7 @@ import { providerOfMember } from '../../model/member-result.js';
 // A run sends the chat of a test to each member that takes turns, directly or by repeats through the route.
 
 const membersIn = (tests: readonly JudgedCase[], list: 'rightMembers' | 'wrongMembers'): readonly string[] =>
-  uniq(tests.flatMap((test) => dataStrings(test, list)));
+  uniq(tests.flatMap((judged) => dataStrings(judged, list)));
 
 export const wrongMembersOf = (tests: readonly JudgedCase[]): readonly string[] => membersIn(tests, 'wrongMembers');
 
@@ -38,4 +38,6 @@ export interface MemberError {
 export const memberErrorsOf = (view: RunView): readonly MemberError[] =>
   view.cases
     .filter(({ result }) => 'rightMembers' in result.data)
-    .flatMap((test) => Object.entries(dataObject(test, 'memberErrors')).map(([member, error]) => ({ test, member, error: String(error) })));
+    .flatMap((judged) =>
+      Object.entries(dataObject(judged, 'memberErrors')).map(([member, error]) => ({ test: judged, member, error: String(error) })),
+    );

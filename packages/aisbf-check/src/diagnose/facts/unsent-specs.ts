@@ -7,5 +7,5 @@ import { SPECS_CHECK } from '../../model/spec.js';
  * The runner skips a spec for that reason only once chats hang, so a finding about hanging chats explains them.
  */
 export function specsUnsentAfterHang(view: RunView): readonly JudgedCase[] {
-  return view.cases.filter((testCase) => isOfCheck(testCase, SPECS_CHECK) && dataFieldIs(testCase, 'because', 'waited-too-long'));
+  return view.cases.filter((judged) => isOfCheck(judged, SPECS_CHECK) && dataFieldIs(judged, 'because', 'waited-too-long'));
 }

@@ -73,7 +73,7 @@ export interface Match {
   readonly isOnEveryNode: boolean;
 }
 
-type CasePredicate = (testCase: JudgedCase, view: RunView) => boolean;
+type CasePredicate = (judged: JudgedCase, view: RunView) => boolean;
 
 /** Says when a finding applies. */
 export interface Condition {
@@ -90,7 +90,7 @@ export interface Condition {
   /** Limits which nodes count as "every node": one test case of the node must satisfy this predicate. Default: all nodes count. */
   readonly comparable?: CasePredicate;
   /** Returns a key for a failure. Failures with different keys become different findings. */
-  readonly splitBy?: (testCase: JudgedCase, view: RunView) => unknown;
+  readonly splitBy?: (judged: JudgedCase, view: RunView) => unknown;
   /** Whether several components share one finding. Default: true if the title has the form `several`. */
   readonly combine?: boolean;
 }

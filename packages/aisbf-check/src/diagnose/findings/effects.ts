@@ -13,7 +13,7 @@ import {
 } from '../facts/consequences.js';
 import type { Match } from './definition.js';
 
-type Predicate = (testCase: JudgedCase) => boolean;
+type Predicate = (judged: JudgedCase) => boolean;
 
 export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlockedByOtherFailure);
 
@@ -32,7 +32,7 @@ export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCa
   });
 
 export const casesServedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
-  view.cases.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servingNodeOf(testCase) ?? ''));
+  view.cases.filter((judged) => isThroughBalancer(judged) && nodes.includes(servingNodeOf(judged) ?? ''));
 
 export const affectedBalancerReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
 
@@ -41,24 +41,24 @@ export const affectedCacheReads = ({ view, nodes }: Match): readonly JudgedCase[
 /** When a call to a provider fails on one node, all nodes stop calling that provider for a while. */
 export function chatsBlockedByCooldown({ view, failures }: Match): readonly JudgedCase[] {
   const failedProviders = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
-  const usesAnyOf = (testCase: JudgedCase, providers: readonly string[]): boolean =>
-    providersOf(testCase).some((provider) => providers.includes(provider));
-  const cooldownCases = view.cases.filter((testCase) => hasCode(testCase, 'in-cooldown') && usesAnyOf(testCase, failedProviders));
+  const usesAnyOf = (judged: JudgedCase, providers: readonly string[]): boolean =>
+    providersOf(judged).some((provider) => providers.includes(provider));
+  const cooldownCases = view.cases.filter((judged) => hasCode(judged, 'in-cooldown') && usesAnyOf(judged, failedProviders));
   const providersInCooldown = cooldownCases.flatMap(providersOf);
-  return view.cases.filter((testCase) => isBlockedByOtherFailure(testCase) && usesAnyOf(testCase, providersInCooldown));
+  return view.cases.filter((judged) => isBlockedByOtherFailure(judged) && usesAnyOf(judged, providersInCooldown));
 }
 
 /** Streams that only looked buffered, because the blamed components delay every response for longer than a stream lasts. */
 export function streamsHiddenByDelay({ failures, cases }: Match): readonly JudgedCase[] {
   // A test case without a route calls no provider. Its duration therefore shows the delay of the blamed component alone.
   const delaysMs = failures.filter(({ test }) => test.route === undefined).map((failure) => dataNumber(failure, 'ms'));
-  return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamHiddenByDelay(testCase, delayMs)));
+  return cases.filter((judged) => delaysMs.some((delayMs) => isStreamHiddenByDelay(judged, delayMs)));
 }
 
 export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
   const lostKeys = new Set(match.failures.flatMap(({ result }) => result.evidence));
   return [
-    ...match.cases.filter((testCase) => isFailedCase(testCase) && testCase.result.evidence.some((key) => lostKeys.has(key))),
+    ...match.cases.filter((judged) => isFailedCase(judged) && judged.result.evidence.some((key) => lostKeys.has(key))),
     ...blockedCases(match),
     // A balancer avoids a node that has lost its requests.
     ...casesServedByNodes(match).filter(failsWith('node-not-reached')),

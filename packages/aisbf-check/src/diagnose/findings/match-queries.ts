@@ -14,7 +14,7 @@ export const someFailureHasCode =
 export const someFailureHasData =
   <Name extends DataField>(name: Name, value: DataValue<Name>) =>
   ({ failures }: Match): boolean =>
-    failures.some((testCase) => dataFieldIs(testCase, name, value));
+    failures.some((judged) => dataFieldIs(judged, name, value));
 
 export const areAllAmongFailures = ({ failures }: Match, cases: readonly JudgedCase[]): boolean => isSubset(failures, cases);
 

@@ -32,12 +32,12 @@ export const everyNodeDropsConnections = {
   detect: {
     component: 'cluster',
     codes: ['no-answer'],
-    where(testCase, view) {
-      if (timedOut(testCase) || hasOneNode(view)) return false;
-      return isDirect(testCase) && !isOnBrokenNode(view, testCase);
+    where(judged, view) {
+      if (timedOut(judged) || hasOneNode(view)) return false;
+      return isDirect(judged) && !isOnBrokenNode(view, judged);
     },
     when({ view, failures, cases }) {
-      const failuresOtherThanChats = failures.filter((testCase) => !isChat(testCase));
+      const failuresOtherThanChats = failures.filter((judged) => !isChat(judged));
       const someRequestToNodePassed = cases.filter(hasNode).some(isPassedCase);
       return areOnEveryWorkingNode(view, failuresOtherThanChats) && someRequestToNodePassed;
     },
@@ -62,11 +62,11 @@ export const proxyFails = {
   firstCheck: 'From this machine, connect to {proxy}: name lookup, route, firewall, port; then compare it with the declaration.',
   detect: {
     component: 'cluster',
-    where: (testCase) => hasCode(testCase, 'proxy-failed'),
-    splitBy: (testCase) => [dataString(testCase, 'proxy'), dataString(testCase, 'trouble')],
+    where: (judged) => hasCode(judged, 'proxy-failed'),
+    splitBy: (judged) => [dataString(judged, 'proxy'), dataString(judged, 'trouble')],
     suspects: () => [settingSuspect('proxy')],
     explains: (match) => [
-      ...blockedCases(match).filter((testCase) => !hasNode(testCase)),
+      ...blockedCases(match).filter((judged) => !hasNode(judged)),
       ...failuresOfNodes(match).filter(isBlockedByOtherFailure),
     ],
     facts: ({ failures }) => [

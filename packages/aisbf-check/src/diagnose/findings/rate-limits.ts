@@ -24,8 +24,8 @@ function isLimitedByProxy({ failures }: Match): boolean {
 
 const rateLimitSetting = (): readonly Suspect[] => [settingSuspect('client_rate_limiting')];
 
-const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
-  Object.entries(dataObject(testCase, 'byNode')).map(([node, counts]) => {
+const rejectionsByNode = (judged: JudgedCase): readonly string[] =>
+  Object.entries(dataObject(judged, 'byNode')).map(([node, counts]) => {
     const rejectedRequests = numberAtKey(counts, 'refused');
     const allRequests = numberAtKey(counts, 'of');
     return `${node} rejected ${rejectedRequests} of ${allRequests} requests`;
@@ -46,7 +46,7 @@ export const nodeRateLimits = {
   firstCheck: "Compare the rate limit settings in {suspect}'s aisbf.json with another node's.",
   detect: {
     component: 'node',
-    where: (testCase, view) => isClientRateLimited(testCase) && !isOnBrokenNode(view, testCase),
+    where: (judged, view) => isClientRateLimited(judged) && !isOnBrokenNode(view, judged),
     when: ({ view, failures }) => areSpecificToNode(view, failures),
     explains: (match) => [
       ...blockedCases(match),
@@ -110,7 +110,7 @@ export const everyNodeRateLimits = {
   outranks: ['node-rate-limits'],
   detect: {
     component: 'cluster',
-    where: (testCase, view) => isClientRateLimited(testCase) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
+    where: (judged, view) => isClientRateLimited(judged) && isDirect(judged) && !isOnBrokenNode(view, judged),
     when: ({ view, failures }) => areOnEveryWorkingNode(view, failures),
     suspects: rateLimitSetting,
     explains: (match) => [
@@ -169,7 +169,7 @@ export const rateLimitCountedDifferently = {
   variants: {
     together: {
       // The field `counted` says how the nodes were seen to count. The value `node` means that each counts alone.
-      when: ({ failures }) => failures.some((testCase) => !dataFieldIs(testCase, 'counted', 'node')),
+      when: ({ failures }) => failures.some((judged) => !dataFieldIs(judged, 'counted', 'node')),
       title: 'All nodes count client requests together: the limit is too low',
     },
   },

@@ -90,7 +90,7 @@ export const routeMissing = {
     suspects: routesAndCallers,
     explains: (match) => [
       ...match.cases.filter(isChat).filter((chat) => isUnknownRoute(chat) || failedWith(chat, 'role-missing')),
-      ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
+      ...blockedCases(match).filter((judged) => isOfCheck(judged, 'route-matrix')),
     ],
     facts: noFacts,
   },
@@ -208,17 +208,16 @@ export const configurationEmpty = {
   outranks: ['route-missing', 'route-empty', 'rotation-names-unknown-provider', 'every-chat-fails', 'provider-down'],
   detect: {
     component: 'cluster',
-    where: (testCase, view) => isFailedCase(testCase) && !failedWith(testCase, 'no-answer', 'refused') && needsEmptyKind(testCase, view),
+    where: (judged, view) => isFailedCase(judged) && !failedWith(judged, 'no-answer', 'refused') && needsEmptyKind(judged, view),
     when(match) {
       const { view, cases } = match;
       // The finding `route-missing` is a better fit if only 1 rotation or autoselect is affected.
       const affectedItems = uniq(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
-      const someRouteWorks = cases.some((testCase) => isChat(testCase) && isPassedCase(testCase) && needsEmptyKind(testCase, view));
+      const someRouteWorks = cases.some((judged) => isChat(judged) && isPassedCase(judged) && needsEmptyKind(judged, view));
       return !someRouteWorks && (affectedItems.length > 1 || emptyKinds(match).includes('provider'));
     },
     suspects: (match) => emptyKinds(match).map((kind) => settingSuspect(FILE_BY_KIND[kind])),
-    explains: (match) =>
-      blockedCases(match).filter((testCase) => needsEmptyKind(testCase, match.view) || isOfCheck(testCase, 'shared-cache')),
+    explains: (match) => blockedCases(match).filter((judged) => needsEmptyKind(judged, match.view) || isOfCheck(judged, 'shared-cache')),
     facts: (match) => [
       `GET / lists no ${emptyKinds(match).join(' and no ')} on any node`,
       factIfDefined`declared routes that fail as a result: ${joinDistinct(match.failures, ({ test }) => test.route)}`,

@@ -109,7 +109,7 @@ export const tlsDiffers = {
     component: 'node',
     codes: ['tls-differs'],
     // `tie` means that no version has a majority. The variant `no-majority` handles that case.
-    where: (testCase) => !dataFlag(testCase, 'tie'),
+    where: (judged) => !dataFlag(judged, 'tie'),
     facts: ({ failures }) => [factIfDefined`${nodeNames(failures)} offers ${joinDistinct(failures, 'value')}`],
     next: inspectCertificate,
   },
@@ -124,7 +124,7 @@ export const tlsDiffers = {
       detect: {
         component: 'node',
         codes: ['tls-differs'],
-        where: (testCase) => dataFlag(testCase, 'tie'),
+        where: (judged) => dataFlag(judged, 'tie'),
         combine: true,
         attribution: 'ambiguous',
         facts: offeredVersions,

@@ -8,7 +8,7 @@ import { joinAllNames } from './suspect-names.js';
 
 /** An older record may lack a value. These helpers then return undefined, and `factIfDefined` drops the whole line. */
 
-type Source = DataField | ((testCase: JudgedCase) => Json | undefined);
+type Source = DataField | ((judged: JudgedCase) => Json | undefined);
 
 type Cases = JudgedCase | readonly JudgedCase[];
 
@@ -24,8 +24,8 @@ export const firstDistinctLines = (limit: number, lines: readonly (string | unde
   uniq(lines.filter((line) => line !== undefined)).slice(0, limit);
 
 function valuesIn(cases: Cases, source: Source): readonly Json[] {
-  const read = (testCase: JudgedCase) => (typeof source === 'string' ? testCase.result.data[source] : source(testCase));
-  return [cases].flat().flatMap((testCase) => read(testCase) ?? []);
+  const read = (judged: JudgedCase) => (typeof source === 'string' ? judged.result.data[source] : source(judged));
+  return [cases].flat().flatMap((judged) => read(judged) ?? []);
 }
 
 /** Flattens lists. Each entry of a map becomes `key (values)`. */

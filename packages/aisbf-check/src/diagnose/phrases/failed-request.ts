@@ -44,9 +44,9 @@ function failsAgain(view: RunView, { exchange: { request }, result, failures, at
 /** Returns the repeatable requests to the suspects whose status alone shows the failure. */
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
-  const failures = casesWithIds(view, explains).filter((testCase) => isFailedCase(testCase) && involvesSuspects(testCase, culprits));
+  const failures = casesWithIds(view, explains).filter((judged) => isFailedCase(judged) && involvesSuspects(judged, culprits));
   // If a node accepted a request that it must reject, that success is the failure to show.
-  const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
+  const intrusions = failures.filter((judged) => failedWith(judged, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;
   const decisiveKeys = new Set(cases.map(({ result }) => result.evidence[0]));
   const keys = new Set(cases.flatMap(({ result }) => result.evidence));
@@ -71,8 +71,8 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   const isAlwaysMalformed = (judged: JudgedCase): boolean =>
     failedWith(judged, 'garbage') && judged.attempts?.failed === judged.attempts?.of;
-  const testCase = casesWithIds(view, explains).find(isAlwaysMalformed);
-  const exchange = testCase && decisiveExchange(view, testCase);
+  const malformed = casesWithIds(view, explains).find(isAlwaysMalformed);
+  const exchange = malformed && decisiveExchange(view, malformed);
   if (exchange?.request.effect !== 'read' || !isRepeatable(exchange)) return undefined;
   const command = safeCurlCommand(view, exchange.request);
   return command && `${command}; # ${statusTextOf(exchange)} here with a malformed body`;

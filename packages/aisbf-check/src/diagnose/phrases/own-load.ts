@@ -47,7 +47,7 @@ function ownLoadFact(view: RunView, provider: string): string | undefined {
 /** Returns the suspected providers, or else those that limited one of these tests. */
 function providersOfFinding(view: RunView, suspects: readonly Suspect[], tests: readonly JudgedCase[]): readonly string[] {
   const suspected = suspects.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
-  const limitedChats = tests.flatMap((test) => decisiveChat(view, test) ?? []).filter(isRateLimited);
+  const limitedChats = tests.flatMap((judged) => decisiveChat(view, judged) ?? []).filter(isRateLimited);
   return suspected.length > 0 ? suspected : uniq(limitedChats.flatMap((chat) => possibleRespondersOf(view, chat)));
 }
 
@@ -63,7 +63,7 @@ const hiddenErrorMs = (view: RunView, provider: string): number | undefined =>
 
 /** Adds the advice to lower the pace to a first check, if the run's own chats can explain a 429 behind the finding. */
 export function withPaceAdvice(view: RunView, firstCheck: string, suspects: readonly Suspect[], tests: readonly JudgedCase[] = []): string {
-  const failedChats = tests.filter(isFailedCase).flatMap((test) => decisiveChat(view, test) ?? []);
+  const failedChats = tests.filter(isFailedCase).flatMap((judged) => decisiveChat(view, judged) ?? []);
   // A wrong or late reply has another cause, unless a spare wrote it during a cooldown.
   if (failedChats.length > 0 && failedChats.every(isCompleted) && ownCooldownsOf(view).length === 0) return firstCheck;
   function pacesUntil(endMsOf: (provider: string) => number | undefined): string {

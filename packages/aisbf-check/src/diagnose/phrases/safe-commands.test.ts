@@ -50,7 +50,7 @@ describe('after alpha has rejected the key of one node', () => {
   });
 
   it('offers chats with alpha on the other nodes only', () => {
-    expect(notPassed.flatMap((testCase) => repeatCommand(testCase, view) ?? [])).toEqual([]);
+    expect(notPassed.flatMap((judged) => repeatCommand(judged, view) ?? [])).toEqual([]);
     const requests = chatsOf(view).map(({ request }) => request);
     const offered = requests.filter((request) => request.factors.provider === 'alpha' && safeCurlCommand(view, request) !== undefined);
     expect(new Set(offered.map(({ factors }) => factors.node))).toEqual(new Set(['fojevaba', 'vagumuri']));

@@ -9,7 +9,7 @@ export const storeMessages = (cases: readonly JudgedCase[]): string | undefined 
 
 /** Like {@link storeMessages}, but uses the class of an error where its message is missing. */
 export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
-  joinDistinct(cases, (testCase) => dataString(testCase, 'message') ?? distinctValues(testCase, 'class').map(failureText), '; ');
+  joinDistinct(cases, (judged) => dataString(judged, 'message') ?? distinctValues(judged, 'class').map(failureText), '; ');
 
 export function failedLookUpsFact(view: RunView, failedLookups: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
   if (failedLookups.length === 0) return 'no request in this run failed because of it';

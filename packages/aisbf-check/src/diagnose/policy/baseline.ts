@@ -55,7 +55,7 @@ function testName({ ctx }: RunView, { test }: JudgedCase): string {
 
 function newlyFailedTests(view: RunView | undefined, finding: Finding, ids: readonly CaseId[], baseline: Baseline): readonly string[] {
   if (view === undefined || baseline.view === undefined) return [];
-  return newFailuresOf(view, finding, casesWithIds(view, ids), baseline.view).map((test) => testName(view, test));
+  return newFailuresOf(view, finding, casesWithIds(view, ids), baseline.view).map((judged) => testName(view, judged));
 }
 
 /**

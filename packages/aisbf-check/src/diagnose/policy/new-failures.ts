@@ -13,33 +13,33 @@ const testOf = ({ test }: JudgedCase): string => caseKeyBy(['check', 'identity',
 const casesByTest = memoizePerObject((view: RunView) => mapByKnownKey(view.cases, testOf));
 
 /** Which of a broken provider's chats fail, and which are then not sent, differs from run to run. So both count. */
-function isBroken(view: RunView, testCase: JudgedCase): boolean {
-  if (isPassedCase(testCase) || testCase.result.status === 'not-applicable') return false;
-  return isFailedCase(testCase) || !isUnrelatedToCluster(testCase, view);
+function isBroken(view: RunView, judged: JudgedCase): boolean {
+  if (isPassedCase(judged) || judged.result.status === 'not-applicable') return false;
+  return isFailedCase(judged) || !isUnrelatedToCluster(judged, view);
 }
 
-const lacksRequiredResult = (view: RunView, testCase: JudgedCase): boolean =>
-  mustHaveResult(view, testCase) && isBroken(view, testCase) && !wasSpared(view, testCase);
+const lacksRequiredResult = (view: RunView, judged: JudgedCase): boolean =>
+  mustHaveResult(view, judged) && isBroken(view, judged) && !wasSpared(view, judged);
 
 /** The ids of the nodes of a DNS name change with each rollout, so those nodes have one place. */
 const placeOf = ({ ctx }: RunView, { test }: JudgedCase): string | undefined =>
   ctx.cluster.nodes.find(({ id }) => id === test.node)?.dns ?? test.node;
 
 const countNodesAt = (view: RunView, cases: readonly JudgedCase[], place: string | undefined): number =>
-  uniq(cases.filter((testCase) => placeOf(view, testCase) === place).map(({ test }) => test.node)).length;
+  uniq(cases.filter((judged) => placeOf(view, judged) === place).map(({ test }) => test.node)).length;
 
 /** Returns the tests of a known finding that were not broken in the baseline. */
 export function newFailuresOf(view: RunView, finding: Finding, cases: readonly JudgedCase[], earlier: RunView): readonly JudgedCase[] {
-  const failures = cases.filter((testCase) => isFailedCase(testCase) || lacksRequiredResult(view, testCase));
+  const failures = cases.filter((judged) => isFailedCase(judged) || lacksRequiredResult(view, judged));
   const isIntermittent = finding.pattern !== undefined && finding.pattern !== 'always';
   const blamesNode = finding.culprits.some(({ factor }) => factor === 'node');
   const hadFailuresAt = memoize((place: string | undefined) => {
-    const allBroken = earlier.cases.filter((testCase) => isBroken(earlier, testCase));
+    const allBroken = earlier.cases.filter((judged) => isBroken(earlier, judged));
     return countNodesAt(view, failures, place) <= countNodesAt(earlier, allBroken, place);
   });
   return [...mapByKnownKey(failures, testOf)].flatMap(([test, ofTest]) => {
     const before = casesByTest(earlier).get(test) ?? [];
-    const broken = before.filter((testCase) => isBroken(earlier, testCase));
+    const broken = before.filter((judged) => isBroken(earlier, judged));
     const wasBroken = broken.length > 0;
     const passedNowhere = !before.some(isPassedCase);
     const isKnown = (failure: JudgedCase): boolean => {

@@ -22,9 +22,7 @@ function lacksResult(view: RunView, spec: string): boolean {
 }
 
 const hasTestedDatabaseOf = (view: RunView, waiver: Waiver): boolean =>
-  casesOfCheck(view, 'shared-database').some(
-    (testCase) => isConclusive(testCase) && names(waiver, 'environment', testCase.factors.environment),
-  );
+  casesOfCheck(view, 'shared-database').some((judged) => isConclusive(judged) && names(waiver, 'environment', judged.factors.environment));
 
 /** Whether the run left out tests that could have shown the finding of a waiver. It cannot tell then that the waiver is unused. */
 export function isUntested(view: RunView, waiver: Waiver): boolean {
@@ -40,6 +38,6 @@ export function isUntested(view: RunView, waiver: Waiver): boolean {
 
   // Only chats show that a provider or a route fails.
   if (view.ctx.cluster.allow.includes('spends')) return false;
-  const unsent = view.cases.filter((testCase) => dataString(testCase, 'because') === 'effect-not-allowed');
+  const unsent = view.cases.filter((judged) => dataString(judged, 'because') === 'effect-not-allowed');
   return definition.layer === 'provider' || unsent.some(({ test }) => names(waiver, 'route', test.route));
 }

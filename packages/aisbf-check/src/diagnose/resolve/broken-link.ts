@@ -19,10 +19,9 @@ const DROPPED_CONNECTION_FINDINGS: readonly string[] = ['node-drops-connections'
 const STORE_NAMES: Readonly<Record<string, string>> = { mysql: 'MySQL', redis: 'Redis' };
 
 /** Identifies a test case without its vantage point, so that the same test has the same key from every machine. */
-export const keyAcrossVantages = ({ test: { vantage, ...testCase } }: JudgedCase): string =>
-  JSON.stringify(Object.entries(testCase).toSorted());
+export const keyAcrossVantages = ({ test: { vantage, ...test } }: JudgedCase): string => JSON.stringify(Object.entries(test).toSorted());
 
-const gotNoResponse = (testCase: JudgedCase): boolean => hasCode(testCase, 'no-answer', 'store-unreachable');
+const gotNoResponse = (judged: JudgedCase): boolean => hasCode(judged, 'no-answer', 'store-unreachable');
 
 /** True if the test case got no response over the link that the claim is about. The balancer (the `entry`) has a link of its own. */
 function failedOnLinkOf(judged: JudgedCase, { finding }: Claim): boolean {
@@ -31,17 +30,16 @@ function failedOnLinkOf(judged: JudgedCase, { finding }: Claim): boolean {
   return gotNoResponse(judged) && usedBalancer === blamesBalancer;
 }
 
-function reachedComponent(testCase: JudgedCase): boolean {
+function reachedComponent(judged: JudgedCase): boolean {
   // An error such as `502` is a response, but it comes from a gateway in front of the component.
-  if (hasCode(testCase, 'gateway-error')) return false;
-  return isConclusive(testCase) && !gotNoResponse(testCase);
+  if (hasCode(judged, 'gateway-error')) return false;
+  return isConclusive(judged) && !gotNoResponse(judged);
 }
 
 /** Returns the vantage points from which at least one of these failed tests got a response. */
 function vantagesWithResponse(failures: readonly JudgedCase[], otherVantages: readonly VantageView[]): readonly string[] {
   const failureKeys = new Set(failures.map(keyAcrossVantages));
-  const isSameTestWithResponse = (testCase: JudgedCase): boolean =>
-    reachedComponent(testCase) && failureKeys.has(keyAcrossVantages(testCase));
+  const isSameTestWithResponse = (judged: JudgedCase): boolean => reachedComponent(judged) && failureKeys.has(keyAcrossVantages(judged));
   return otherVantages.filter(({ cases }) => cases.some(isSameTestWithResponse)).map(({ vantage }) => vantage);
 }
 
@@ -67,7 +65,7 @@ export function blameLinkIfReachable(claim: Claim, view: VantageView, otherVanta
   const mayBeBrokenLink = UNREACHABLE_FINDINGS.includes(id) || DROPPED_CONNECTION_FINDINGS.includes(id);
   if (!mayBeBrokenLink) return undefined;
   const explained = casesWithIds(view, claim.explains);
-  const failuresOnLink = explained.filter((testCase) => failedOnLinkOf(testCase, claim));
+  const failuresOnLink = explained.filter((judged) => failedOnLinkOf(judged, claim));
   const workingVantages = vantagesWithResponse(failuresOnLink, otherVantages);
   if (workingVantages.length === 0) return undefined;
   const farEnd = culprits.filter(({ factor }) => factor !== 'everything');

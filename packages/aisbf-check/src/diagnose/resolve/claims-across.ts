@@ -63,7 +63,7 @@ function vantagesWhereTestsPass(equalClaims: readonly VantageClaim[], vantages: 
   const failures = equalClaims.flatMap(({ view, claim }) => casesWithIds(view, claim.explains).filter(isFailedCase));
   const failedKeys = new Set(failures.map(keyAcrossVantages));
   const sameTestsFrom = ({ cases }: VantageView): readonly JudgedCase[] =>
-    cases.filter((testCase) => isConclusive(testCase) && failedKeys.has(keyAcrossVantages(testCase)));
+    cases.filter((judged) => isConclusive(judged) && failedKeys.has(keyAcrossVantages(judged)));
   const claimingVantages = equalClaims.map(({ view }) => view);
   const otherVantages = vantages.filter((vantage) => !claimingVantages.includes(vantage));
   if (otherVantages.flatMap(sameTestsFrom).some(isFailedCase)) return [];

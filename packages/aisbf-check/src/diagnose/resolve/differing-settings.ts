@@ -45,8 +45,8 @@ export const mayAffectAnyRequest = (setting: DifferingSetting): boolean =>
 export const isProviderSetting = ({ name }: DifferingSetting): boolean => FILE_BY_SETTING[name] === 'providers.json';
 
 /** True if the test case compared a node with the others, and found that it differs. */
-export const isDifference = (testCase: JudgedCase): boolean =>
-  isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency') && failedWith(testCase, 'differs', 'differs-no-majority');
+export const isDifference = (judged: JudgedCase): boolean =>
+  isOfCheck(judged, 'same-inventory', 'same-version', 'consistency') && failedWith(judged, 'differs', 'differs-no-majority');
 
 /** Returns the failed comparisons behind a claim that nodes differ. Only the rule `inventory` makes such claims. */
 export const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
@@ -79,8 +79,8 @@ function settingOf(view: RunView, difference: JudgedCase): DifferingSetting {
 }
 
 /** Nodes serve a listing with and without `/v1`, and a user's list of models includes the global ones. */
-function listingReadBy(view: RunView, testCase: JudgedCase): string | undefined {
-  const path = decisiveExchange(view, testCase)?.request.path.replace(/\?.*/, '');
+function listingReadBy(view: RunView, judged: JudgedCase): string | undefined {
+  const path = decisiveExchange(view, judged)?.request.path.replace(/\?.*/, '');
   return path?.replace(/^(\/api)?\/v1\//, '/api/').replace(/^\/api\/u\/[^/]+\/models$/, '/api/models');
 }
 

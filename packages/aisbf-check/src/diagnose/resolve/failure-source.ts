@@ -27,14 +27,14 @@ const MISSING_DATA_CODES: readonly ResultCode[] = [
  * True if a request of the test case failed at the source, or if the test case uses the source and its result suggests such a failure.
  * @example MySQL is the source, and a login to the dashboard fails with `login-failed`. The login reads MySQL, so it is affected.
  */
-export function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source): boolean {
-  if (isBasedOnFailureIn(testCase, source)) return true;
-  if (!source.site.every((component) => usesComponent(view, testCase, component))) return false;
+export function isAffectedBy(view: RunView, judged: JudgedCase, source: Source): boolean {
+  if (isBasedOnFailureIn(judged, source)) return true;
+  if (!source.site.every((component) => usesComponent(view, judged, component))) return false;
   // The `author` is the component that wrote the response.
-  const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
-  if (isErrorOfUnknownOrigin || isBlockedByOtherFailure(testCase)) return true;
+  const isErrorOfUnknownOrigin = dataNumber(judged, 'status') >= 500 && judged.basis?.author === 'unknown';
+  if (isErrorOfUnknownOrigin || isBlockedByOtherFailure(judged)) return true;
   const endsAtStore = source.site.at(-1)?.kind === 'store';
-  const isStoreSymptom = failedWith(testCase, ...MISSING_DATA_CODES) || hasCode(testCase, 'store-unreachable', 'query-failed');
+  const isStoreSymptom = failedWith(judged, ...MISSING_DATA_CODES) || hasCode(judged, 'store-unreachable', 'query-failed');
   return endsAtStore && isStoreSymptom;
 }
 

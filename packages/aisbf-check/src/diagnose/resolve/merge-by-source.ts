@@ -29,7 +29,7 @@ export const mergeBySource: ReviseClaims = (view, proposed) => {
  */
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Source): readonly Claim[] {
   // First, find the test cases that the source may have affected, and the claims about them.
-  const affectedCases = view.cases.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
+  const affectedCases = view.cases.filter((judged) => didNotPass(judged) && isAffectedBy(view, judged, source));
   if (failuresAt(source, affectedCases).length === 0) return claims;
   const affectedIds = new Set(affectedCases.map(({ id }) => id));
   const relatedClaims = claims.filter(({ explains }) => explains.some((id) => affectedIds.has(id)));
@@ -52,7 +52,7 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: So
 }
 
 /** Keeps the test cases whose own request failed at the source. Any other test case is at most probably affected. */
-const failuresAt = (source: Source, cases: readonly JudgedCase[]) => cases.filter((testCase) => isBasedOnFailureIn(testCase, source));
+const failuresAt = (source: Source, cases: readonly JudgedCase[]) => cases.filter((judged) => isBasedOnFailureIn(judged, source));
 
 /** A claim whose main suspect is a setting says why requests fail, and so tells more than a claim that only says where. */
 const blamesSetting = ({ finding }: Claim): boolean => finding.culprits[0]?.factor === 'setting';

@@ -22,11 +22,9 @@ export const detachUnrelatedCooldowns: ReviseClaims = (view, claims) => {
 
 /** A test that ran into a cooldown stays with the claim only if the claim has a failed call to one of the test's providers. */
 function withoutUnrelatedCases(view: RunView, claim: Claim, cooldownCases: readonly JudgedCase[]): Claim {
-  const failedCalls = casesWithIds(view, claim.explains).filter(
-    (testCase) => isFailedCase(testCase) && isProviderCode(testCase.result.code),
-  );
+  const failedCalls = casesWithIds(view, claim.explains).filter((judged) => isFailedCase(judged) && isProviderCode(judged.result.code));
   const failedProviders = failedCalls.flatMap(providersOf);
-  const unrelatedCases = cooldownCases.filter((testCase) => intersection(providersOf(testCase), failedProviders).length === 0);
+  const unrelatedCases = cooldownCases.filter((judged) => intersection(providersOf(judged), failedProviders).length === 0);
   const unrelatedIds = unrelatedCases.map(({ id }) => id);
   const explains = difference(claim.explains, unrelatedIds);
   return explains.length === claim.explains.length ? claim : { ...claim, explains };

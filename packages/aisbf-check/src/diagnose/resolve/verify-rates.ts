@@ -59,7 +59,7 @@ function outcomesOf(blame: Blame): readonly Outcome[] {
 }
 
 /** True if the test case compared a node with the others, and found that it differs. */
-export const isFailedComparison = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority');
+export const isFailedComparison = (judged: JudgedCase): boolean => failedWith(judged, 'differs', 'differs-no-majority');
 
 /**
  * Returns the components of the blamed kind against which a failure counts. Usually these are the ones that the test used.
@@ -84,7 +84,5 @@ export function passesDifferingOnlyIn(kind: FactorName, view: RunView, failures:
   const keyOf = ({ test }: JudgedCase): string => caseKeyBy(fieldsToMatch, test);
   const failedKeys = new Set(failures.map(keyOf));
   const checks = uniq(failures.map(({ test }) => test.check));
-  return checks
-    .flatMap((check) => casesOfCheck(view, check))
-    .filter((testCase) => isPassedCase(testCase) && failedKeys.has(keyOf(testCase)));
+  return checks.flatMap((check) => casesOfCheck(view, check)).filter((judged) => isPassedCase(judged) && failedKeys.has(keyOf(judged)));
 }

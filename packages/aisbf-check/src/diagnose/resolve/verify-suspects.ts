@@ -86,15 +86,15 @@ function failsOnlyOnSomePaths(blame: Blame): boolean {
   const blamesPathAlready = hasSuspect(claim, 'node') || hasSuspect(claim, 'entry');
   if (blamesPathAlready) return false;
   if (!failures.every(isFailedCase) || mayBeIntermittent(blame)) return false;
-  const usesSuspect = (testCase: JudgedCase): boolean => intersection(levelsOf(testCase, kind), suspects).length > 0;
+  const usesSuspect = (judged: JudgedCase): boolean => intersection(levelsOf(judged, kind), suspects).length > 0;
   // If another token, route or provider passes the same test on the failing path, the path alone explains nothing.
-  const passesWithoutSuspects = passesDifferingOnlyIn(kind, view, failures).some((testCase) => !usesSuspect(testCase));
+  const passesWithoutSuspects = passesDifferingOnlyIn(kind, view, failures).some((judged) => !usesSuspect(judged));
   if (passesWithoutSuspects) return false;
 
   const doesOutcomeDependOn = (pathKind: 'node' | 'entry'): boolean => {
     const failingPaths = failures.flatMap((failure) => levelsOf(failure, pathKind));
     const passes = passesDifferingOnlyIn(pathKind, view, failures).filter(usesSuspect);
-    const passingPaths = passes.flatMap((testCase) => levelsOf(testCase, pathKind));
+    const passingPaths = passes.flatMap((judged) => levelsOf(judged, pathKind));
     if (failingPaths.length === 0 || passingPaths.length === 0) return false;
     return intersection(failingPaths, passingPaths).length === 0;
   };

@@ -59,7 +59,7 @@ function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boole
   return candidateNodes.some(
     (node) =>
       broken.has(node) ||
-      directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer')) ||
+      directCasesOn(view, node).some((judged) => failedWith(judged, 'no-answer')) ||
       exchangesWith(view, node).some((direct) => direct.reading.isFromGateway && direct.http.status === http.status),
   );
 }

@@ -18,12 +18,12 @@ import { balancerLoopCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
 
-function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
-  const node = servingNodeOf(testCase);
+function isServedBy(judged: JudgedCase, nodes: readonly string[]): boolean {
+  const node = servingNodeOf(judged);
   return node !== undefined && nodes.includes(node);
 }
 
-const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer');
+const gotNoNodeResponse = (judged: JudgedCase): boolean => failedWith(judged, 'gateway-error', 'no-answer');
 
 function hasOnlyGatewayErrors(readsCase: JudgedCase): boolean {
   // Each key is an HTTP status, or the name of a network error.
@@ -35,8 +35,8 @@ function hasOnlyGatewayErrors(readsCase: JudgedCase): boolean {
 function isCutOff(view: RunView, node: string): boolean {
   const counts = balancerRequestCountsOf(view, node);
   const directCases = directCasesOn(view, node);
-  const isHealthy = directCases.some((testCase) => isOfCheck(testCase, 'node-health') && isPassedCase(testCase));
-  const missedDirectProbe = directCases.some((testCase) => failedWith(testCase, 'no-answer'));
+  const isHealthy = directCases.some((judged) => isOfCheck(judged, 'node-health') && isPassedCase(judged));
+  const missedDirectProbe = directCases.some((judged) => failedWith(judged, 'no-answer'));
   const failsThroughBalancer = counts.failed > 0 && counts.failed === counts.of;
   return failsThroughBalancer && isHealthy && !missedDirectProbe;
 }

@@ -88,7 +88,7 @@ function rejectionClaims(view: RunView, isLimitOnEveryNode: boolean): readonly C
     const requestKeys = result.evidence;
     return requestKeys.some((key) => rejectedKeys.has(key)) && !requestKeys.some(failedForOtherReason);
   });
-  const hitsRoutes = explains.some((testCase) => isOfCheck(testCase, 'route-matrix'));
+  const hitsRoutes = explains.some((judged) => isOfCheck(judged, 'route-matrix'));
   // A limit that keeps declared routes from being tested has findings of its own.
   if (hitsRoutes && rateLimitRejections.length > 0) return [];
   return [

@@ -56,8 +56,8 @@ function identityUsedBy(view: RunView, judged: JudgedCase): string | undefined {
 
 /** Returns the real kind of a token, if the nodes rejected it for being of the other kind. */
 function kindShownByRefusals(cases: readonly JudgedCase[]): 'global' | 'user' | undefined {
-  if (cases.some((testCase) => wasRejectedAs(testCase, 'global-token-on-user-path'))) return 'global';
-  if (cases.some((testCase) => wasRejectedAs(testCase, 'user-token-on-global-path'))) return 'user';
+  if (cases.some((judged) => wasRejectedAs(judged, 'global-token-on-user-path'))) return 'global';
+  if (cases.some((judged) => wasRejectedAs(judged, 'user-token-on-global-path'))) return 'user';
   return undefined;
 }
 
@@ -74,16 +74,16 @@ function blockedWithoutIdentity(view: RunView, authFacts: AuthFacts, id: string)
 }
 
 function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
-  const casesOfIdentity = view.cases.filter((testCase) => identityUsedBy(view, testCase) === id);
+  const casesOfIdentity = view.cases.filter((judged) => identityUsedBy(view, judged) === id);
   // A token that is declared as the wrong kind also contradicts its database row (`row-differs`).
   // Nodes then reject it where it should work (`refused`), and accept it where it should not (`let-in`).
   const failuresOfIdentity = casesOfIdentity.filter(
-    (testCase) =>
-      wasRejectedAs(testCase, ...refusals) ||
-      failedWith(testCase, 'row-differs') ||
-      (isOfCheck(testCase, 'auth-matrix') && failedWith(testCase, 'refused', 'let-in')),
+    (judged) =>
+      wasRejectedAs(judged, ...refusals) ||
+      failedWith(judged, 'row-differs') ||
+      (isOfCheck(judged, 'auth-matrix') && failedWith(judged, 'refused', 'let-in')),
   );
-  const refusedChats = view.cases.filter((testCase) => testCase.result.status === 'unknown' && dataString(testCase, 'chat') === 'refused');
+  const refusedChats = view.cases.filter((judged) => judged.result.status === 'unknown' && dataString(judged, 'chat') === 'refused');
   // Some test cases name no identity. An `unknown-token` rejection in such a test case is not blamed on a user.
   const attributableRefusals = isUser(view, id) ? refusals.filter((refusal) => refusal !== 'unknown-token') : refusals;
   const refusedWithoutIdentity = view.cases.filter(
@@ -132,13 +132,13 @@ function claimFor(
 
 function claimsForIdentity(view: RunView, authFacts: AuthFacts, id: string, mistake: CredentialMistake): readonly Claim[] {
   const cases = tokenAcceptanceCases(view).filter(({ test }) => test.identity === id && authFacts.authenticatingNodes.has(test.node ?? ''));
-  const refused = cases.filter((testCase) => wasRejectedAs(testCase, ...mistake.refusals));
+  const refused = cases.filter((judged) => wasRejectedAs(judged, ...mistake.refusals));
   if (refused.length === 0 || cases.some(isPassedCase)) return [];
   if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, authFacts, id, mistake, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
   const relevantRefusals = isUser(view, id) ? refused.filter((judged) => !authFacts.onOtherDatabase.has(judged.test.node ?? '')) : refused;
-  const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && isFailedCase(testCase));
+  const otherFailures = cases.filter((judged) => !refused.includes(judged) && isFailedCase(judged));
   if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
   const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
   const isPeerAccepted = peers.some((other) => authFacts.accepted.has(other.id));
@@ -163,7 +163,7 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
   const readsDeclaredDatabase = casesOfCheck(view, 'shared-database').some(
     (judged) => judged.test.node !== undefined && isPassedCase(judged),
   );
-  if (users.length < 2 || !readsDeclaredDatabase || !cases.every((testCase) => wasRejectedAs(testCase, 'unknown-token'))) return [];
+  if (users.length < 2 || !readsDeclaredDatabase || !cases.every((judged) => wasRejectedAs(judged, 'unknown-token'))) return [];
   return [
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'every-user' },
@@ -171,7 +171,7 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
       facts: ['the nodes accept a new token in the declared database'],
       explains: [
         ...users.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
-        ...view.cases.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),
+        ...view.cases.filter((judged) => wasRejectedAs(judged, 'unknown-token') && dataString(judged, 'kind') === 'user'),
       ],
       ...(rejectsUsersOnOtherPaths(view) ? {} : MAY_BE_CLUSTER_WIDE),
     }),

@@ -32,7 +32,7 @@ function claimFor(definition: CatalogueEntry, match: Match, variants: readonly s
     rivals: explanation.rivals?.(match) ?? [],
     comparedWith: explanation.comparedWith ?? 'same-questions',
   });
-  return { ...claim, restsOn: match.failures.map((testCase) => testCase.id) };
+  return { ...claim, restsOn: match.failures.map((judged) => judged.id) };
 }
 
 function claimsOfFinding(view: RunView, definition: CatalogueEntry): readonly Claim[] {

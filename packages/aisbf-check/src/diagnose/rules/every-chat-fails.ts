@@ -25,15 +25,15 @@ const FAILURE_CODES = [
   'garbage',
 ] as const satisfies readonly string[];
 
-const exceedsLatencyLimit = (testCase: JudgedCase): boolean => failedWith(testCase, 'too-slow');
+const exceedsLatencyLimit = (judged: JudgedCase): boolean => failedWith(judged, 'too-slow');
 
 /** True if the chat timed out or exceeded its route's latency limit. Nodes that wait for a dependency can cause either. */
-const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(testCase) || exceedsLatencyLimit(testCase);
+const isSlowOrTimedOut = (judged: JudgedCase): boolean => timedOut(judged) || exceedsLatencyLimit(judged);
 
-const isFailure = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAILURE_CODES) || isSlowOrTimedOut(testCase);
+const isFailure = (judged: JudgedCase): boolean => failedWith(judged, ...FAILURE_CODES) || isSlowOrTimedOut(judged);
 
 function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
-  if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
+  if (failures.every((judged) => failedWith(judged, 'internal-error'))) return 'server-error';
   if (failures.every(isSlowOrTimedOut)) return 'hangs';
   const errorClass = majorityErrorClass(errorResponsesOf(view, failures))?.id;
   if (errorClass === 'credentials') return 'api-key';
@@ -80,7 +80,7 @@ function claimsForHangingControls(view: RunView, healthyNodes: readonly string[]
       finding: { id: 'every-chat-fails', variant: 'hangs' },
       suspects: [wholeClusterSuspect],
       facts: [`${plural(controls.length, 'chat')} with ${joinAllNames(providers)} timed out, and none completed on any node`],
-      explains: view.cases.filter((testCase) => timedOut(testCase) || isBlockedByOtherFailure(testCase)),
+      explains: view.cases.filter((judged) => timedOut(judged) || isBlockedByOtherFailure(judged)),
       comparedWith: 'same-checks',
       ...alternativeSuspects('hangs', providers),
     }),
@@ -92,11 +92,11 @@ function propose(view: RunView): readonly Claim[] {
   const healthyNodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
   const chats = directChats(view).filter(({ test }) => healthyNodes.includes(test.node ?? ''));
   const failures = chats.filter(isFailure);
-  const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
+  const failuresWithOneProvider = failures.filter((judged) => providersOf(judged).length === 1);
   const providers = uniq(failuresWithOneProvider.flatMap(providersOf));
   const failsOnEveryNode = healthyNodes.length > 0 && healthyNodes.every((node) => failures.some(({ test }) => test.node === node));
   // If this run cannot reach MySQL or Redis either, that already explains the failures.
-  if (chats.some(isPassedCase) || view.cases.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+  if (chats.some(isPassedCase) || view.cases.some((judged) => hasCode(judged, 'store-unreachable'))) return [];
   if (!failsOnEveryNode || providers.length < 2) return claimsForHangingControls(view, healthyNodes);
   // If all chats complete but exceed their latency limit, the finding about slow nodes covers them.
   if (failures.every(exceedsLatencyLimit)) return [];

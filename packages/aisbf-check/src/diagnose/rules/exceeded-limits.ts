@@ -18,8 +18,8 @@ type Limit = (typeof LIMITS)[number];
 const MIN_FAILING_NODES = 2;
 
 function claimFor({ key, field, name, unit }: Limit, route: string, failures: readonly JudgedCase[]): Claim {
-  const measuredValues = failures.map((testCase) => dataNumber(testCase, field));
-  const limit = Math.max(...failures.map((testCase) => dataNumber(testCase, 'max')));
+  const measuredValues = failures.map((judged) => dataNumber(judged, field));
+  const limit = Math.max(...failures.map((judged) => dataNumber(judged, 'max')));
   const range = uniq([Math.min(...measuredValues), Math.max(...measuredValues)]).join(' to ');
   const providers = uniq(failures.flatMap(providersOf));
   const members = joinNamesShort(wrongMembersOf(failures));
@@ -42,11 +42,10 @@ function claimFor({ key, field, name, unit }: Limit, route: string, failures: re
 export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   return LIMITS.flatMap((limit) =>
     [...mapByKnownKey(casesOfCheck(view, limit.check), ({ test }) => test.route)].flatMap(([route, cases]) => {
-      const failures = cases.filter((testCase) => failedWith(testCase, limit.code) && !explained.has(testCase.id));
+      const failures = cases.filter((judged) => failedWith(judged, limit.code) && !explained.has(judged.id));
       const directCases = cases.filter(({ test }) => test.entry === 'direct');
       // An interrupted test case might still have stayed within the limit.
-      const mayBeWithinLimit = (testCase: JudgedCase): boolean =>
-        isPassedCase(testCase) || dataString(testCase, 'because') === 'interrupted';
+      const mayBeWithinLimit = (judged: JudgedCase): boolean => isPassedCase(judged) || dataString(judged, 'because') === 'interrupted';
       const failingNodes = uniq(failures.flatMap(({ test }) => test.node ?? []));
       const failsOnEnoughNodes = failingNodes.length >= Math.min(MIN_FAILING_NODES, view.ctx.cluster.nodes.length);
       if (!failsOnEnoughNodes || directCases.some(mayBeWithinLimit)) return [];

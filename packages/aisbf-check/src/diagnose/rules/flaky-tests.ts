@@ -11,7 +11,7 @@ import type { Claim } from '../rule.js';
 
 const MIN_FLAKY_TESTS = 4;
 
-const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn: (testCase: JudgedCase) => readonly string[] }[] = [
+const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn: (judged: JudgedCase) => readonly string[] }[] = [
   { factor: 'node', namesIn: ({ test }) => (test.node === undefined ? [] : [test.node]) },
   { factor: 'entry', namesIn: ({ test }) => (test.entry === 'balancer' ? ['balancer'] : []) },
   { factor: 'provider', namesIn: providersOf },
@@ -21,7 +21,7 @@ const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn:
 
 function sharedComponents(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
   return COMPONENT_KINDS.flatMap(({ factor, namesIn }) => {
-    const isInEvery = (cases: readonly JudgedCase[], name: string): boolean => cases.every((testCase) => namesIn(testCase).includes(name));
+    const isInEvery = (cases: readonly JudgedCase[], name: string): boolean => cases.every((judged) => namesIn(judged).includes(name));
     return uniq(flaky.flatMap(namesIn))
       .filter((name) => isInEvery(flaky, name) && !isInEvery(all, name))
       .map((name) => ({ factor, level: name }));
@@ -29,15 +29,15 @@ function sharedComponents(flaky: readonly JudgedCase[], all: readonly JudgedCase
 }
 
 /** True if the test case exceeded its latency limit only by the time that this process (the `observer`) spent waiting for a CPU. */
-function isLateFromLocalCpuLoad({ record }: RunView, testCase: JudgedCase): boolean {
-  const limitMs = dataNumber(testCase, 'max');
+function isLateFromLocalCpuLoad({ record }: RunView, judged: JudgedCase): boolean {
+  const limitMs = dataNumber(judged, 'max');
   const cpuWaitShare = record.ended?.observer?.waitingShare ?? 0;
-  const correctedMs = dataNumber(testCase, 'ms') * (1 - cpuWaitShare);
+  const correctedMs = dataNumber(judged, 'ms') * (1 - cpuWaitShare);
   return limitMs > 0 && correctedMs <= limitMs;
 }
 
-const isLateFromSlowComponent = (testCase: JudgedCase, slownessClaims: readonly Claim[]): boolean =>
-  dataNumber(testCase, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
+const isLateFromSlowComponent = (judged: JudgedCase, slownessClaims: readonly Claim[]): boolean =>
+  dataNumber(judged, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(judged, finding.culprits));
 
 function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): Claim {
   const shared = sharedComponents(flaky, casesOfCheck(view, check));
@@ -63,11 +63,11 @@ export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]
   const explained = new Set(otherClaims.flatMap(({ explains }) => explains));
   const slownessClaims = otherClaims.filter(({ explains }) => casesWithIds(view, explains).some(failedOnlyByTiming));
   const flaky = view.cases.filter(
-    (testCase) =>
-      testCase.result.flaky === true &&
-      !explained.has(testCase.id) &&
-      !isLateFromLocalCpuLoad(view, testCase) &&
-      !isLateFromSlowComponent(testCase, slownessClaims),
+    (judged) =>
+      judged.result.flaky === true &&
+      !explained.has(judged.id) &&
+      !isLateFromLocalCpuLoad(view, judged) &&
+      !isLateFromSlowComponent(judged, slownessClaims),
   );
   const flakyByCheck = [...mapByKnownKey(flaky, ({ test }) => test.check)];
   return flakyByCheck.filter(([, cases]) => cases.length >= MIN_FLAKY_TESTS).map(([check, cases]) => claimFor(view, check, cases));

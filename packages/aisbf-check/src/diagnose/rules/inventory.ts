@@ -36,10 +36,10 @@ const comparisons = memoizePerObject((view: RunView): readonly JudgedCase[] => [
   ...casesOfCheck(view, 'consistency'),
 ]);
 
-const differs = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority', 'empty');
+const differs = (judged: JudgedCase): boolean => failedWith(judged, 'differs', 'differs-no-majority', 'empty');
 
 /** A user's routes are rows of the database, so they say nothing about the configuration files of a node. */
-const isOnUserRoute = (testCase: JudgedCase): boolean => dataString(testCase, 'kind')?.startsWith('user-') === true;
+const isOnUserRoute = (judged: JudgedCase): boolean => dataString(judged, 'kind')?.startsWith('user-') === true;
 
 /** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
 const isUserOnNodeWithoutAuth = (view: RunView, judged: JudgedCase): boolean =>
@@ -48,11 +48,11 @@ const isUserOnNodeWithoutAuth = (view: RunView, judged: JudgedCase): boolean =>
 /** Returns the chats that fail because this node lacks a global route, although another node serves that route. */
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
   directChatsOn(view, node).filter(
-    (testCase) =>
-      isUnknownRoute(testCase) &&
-      !isOnUserRoute(testCase) &&
-      !isUserOnNodeWithoutAuth(view, testCase) &&
-      sameChatOnEachNode(view, testCase).some(isPassedCase),
+    (judged) =>
+      isUnknownRoute(judged) &&
+      !isOnUserRoute(judged) &&
+      !isUserOnNodeWithoutAuth(view, judged) &&
+      sameChatOnEachNode(view, judged).some(isPassedCase),
   );
 
 const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap((judged) => judged.test.part ?? []));
@@ -70,10 +70,10 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
     : [];
   return [
     ...directCasesOn(view, node).filter(
-      (testCase) =>
-        isUnknownRoute(testCase) ||
-        failedWith(testCase, 'empty') ||
-        ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlockedByOtherFailure(testCase)),
+      (judged) =>
+        isUnknownRoute(judged) ||
+        failedWith(judged, 'empty') ||
+        ((lacksRoutes || isOfCheck(judged, 'shared-cache')) && isBlockedByOtherFailure(judged)),
     ),
     ...cacheReadsDependingOn(view, [node]),
     ...cacheCases,
@@ -122,10 +122,10 @@ function belongsToOtherGap({ test: { node = '' } }: JudgedCase, gap: ConfigGap, 
 /** A gap is left out if a lacking node runs another version, because the finding about the version says more. */
 function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
   const versionFailures = failures.filter(isVersion);
-  const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || passesOnAnotherNode(view, testCase)));
+  const differences = failures.filter((judged) => !isVersion(judged) && (differs(judged) || passesOnAnotherNode(view, judged)));
   const gaps = configGaps(view).filter(({ lacking }) => !versionFailures.some(({ test }) => lacking.includes(test.node ?? '')));
   return gaps.map((gap) => {
-    const gapDifferences = differencesOf(gap, differences).filter((testCase) => !belongsToOtherGap(testCase, gap, gaps));
+    const gapDifferences = differencesOf(gap, differences).filter((judged) => !belongsToOtherGap(judged, gap, gaps));
     const routesOfOtherGaps = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
     const effects = [
       ...gap.lacking.flatMap((node) => effectsOfDrift(view, node, gapDifferences)),
@@ -155,9 +155,9 @@ const MAX_ID_AND_PROJECTION_LENGTH = 29;
 
 function notAsDeclaredFinding(view: RunView, item: string, failures: readonly JudgedCase[]): NamedFinding {
   const id = 'not-as-declared';
-  const isConsistencyEntry = failures.every((testCase) => isOfCheck(testCase, 'consistency'));
+  const isConsistencyEntry = failures.every((judged) => isOfCheck(judged, 'consistency'));
   const entry = isConsistencyEntry ? view.ctx.cluster.consistency.find((candidate) => candidate.id === item) : undefined;
-  if (failures.every((testCase) => failedWith(testCase, 'empty'))) {
+  if (failures.every((judged) => failedWith(judged, 'empty'))) {
     if (entry?.project === undefined) return { id, variant: 'no-value', values: { item } };
     const fitsTitle = item.length + entry.project.length <= MAX_ID_AND_PROJECTION_LENGTH;
     return { id, variant: 'spec-no-match', values: { item, projection: fitsTitle ? entry.project : '`project`' } };
@@ -168,13 +168,13 @@ function notAsDeclaredFinding(view: RunView, item: string, failures: readonly Ju
 
 /** Returns a claim for each item that is not as declared on several nodes, and is as declared on none. */
 function notAsDeclaredClaims(view: RunView): readonly Claim[] {
-  const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
+  const failures = comparisons(view).filter((judged) => failedWith(judged, 'not-as-declared', 'empty'));
   const checkAndItemKeys = uniq(failures.map((judged) => `${judged.test.check} ${judged.test.part}`));
   return checkAndItemKeys.flatMap((checkAndItemKey) => {
     const comparesSameItem = (judged: JudgedCase): boolean => `${judged.test.check} ${judged.test.part}` === checkAndItemKey;
     const failuresOfItem = failures.filter(comparesSameItem);
     const part = failuresOfItem[0]?.test.part ?? '';
-    const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && isPassedCase(testCase));
+    const passesSomewhere = comparisons(view).some((judged) => comparesSameItem(judged) && isPassedCase(judged));
     if (passesSomewhere || failuresOfItem.length < 2) return [];
     return [
       makeClaim('inventory', {
@@ -191,11 +191,11 @@ function notAsDeclaredClaims(view: RunView): readonly Claim[] {
 export const inventory: Rule = {
   id: 'inventory',
   propose(view) {
-    const differing = comparisons(view).filter((testCase) => differs(testCase) || failedWith(testCase, 'not-as-declared'));
+    const differing = comparisons(view).filter((judged) => differs(judged) || failedWith(judged, 'not-as-declared'));
     const gapClaims = claimsForGaps(view, differing);
     const explainedByGaps = new Set(gapClaims.flatMap(({ explains }) => explains));
     const failures = differing.filter(({ id }) => !explainedByGaps.has(id));
-    const withoutMajority = failures.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
+    const withoutMajority = failures.filter((judged) => failedWith(judged, 'differs-no-majority'));
     const outvotedButDeclared = outvotedDeclaredVersions(view, failures);
     const nodesLackingRoutes = probedNodesOf(view).filter((node) =>
       chatsOverMissingRoutes(view, node).some(({ id }) => !explainedByGaps.has(id)),
@@ -233,7 +233,7 @@ export const inventory: Rule = {
   },
 };
 
-const runsUndeclaredVersion = (testCase: JudgedCase): boolean => isVersion(testCase) && failedWith(testCase, 'not-as-declared');
+const runsUndeclaredVersion = (judged: JudgedCase): boolean => isVersion(judged) && failedWith(judged, 'not-as-declared');
 
 /** Returns the version comparisons that failed although their node runs the declared release. The majority is wrong in that case. */
 function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {

@@ -39,10 +39,10 @@ const isProxyError = ({ reading, http }: ExchangeWithResponse): boolean =>
 /** Returns the test cases that failed because of a proxy's error. If the sender is unknown, the status must equal one in `errors`. */
 function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const statuses = new Set(errors.map(({ http }) => http.status));
-  return cases.filter((testCase) => {
-    if (!isFailedCase(testCase)) return false;
-    const exchange = decisiveExchange(view, testCase);
-    return exchange === undefined ? statuses.has(dataNumber(testCase, 'status')) : isProxyError(exchange);
+  return cases.filter((judged) => {
+    if (!isFailedCase(judged)) return false;
+    const exchange = decisiveExchange(view, judged);
+    return exchange === undefined ? statuses.has(dataNumber(judged, 'status')) : isProxyError(exchange);
   });
 }
 
@@ -131,7 +131,7 @@ export const nodeProxy: Rule = {
           ...affectedNodes.flatMap((node) => [
             ...proxyFailuresOn(view, node),
             ...directCasesOn(view, node).filter(isBlockedByOtherFailure),
-            ...balancerChatsExplainedBy(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
+            ...balancerChatsExplainedBy(view, node, (judged) => failedWith(judged, 'gateway-error')),
           ]),
           ...balancerReadsExplainedBy(view, affectedNodes),
         ],

@@ -66,11 +66,11 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   if (hasLastingCause(view, failures, completed)) return [];
   const cases = casesExplainedByProvider(view, provider).filter(({ result }) => !brokenModelKeys.has(result.evidence[0] ?? ''));
   const explains = cases.filter(
-    (testCase) =>
-      !isFailedCase(testCase) ||
-      testCase.basis?.author === 'provider' ||
-      failedWith(testCase, 'all-providers-failed') ||
-      failures.some(({ request }) => testCase.result.evidence.includes(request.key)),
+    (judged) =>
+      !isFailedCase(judged) ||
+      judged.basis?.author === 'provider' ||
+      failedWith(judged, 'all-providers-failed') ||
+      failures.some(({ request }) => judged.result.evidence.includes(request.key)),
   );
   const failedOnlyOnce =
     failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1 && !wentIntoCooldown(view, provider);
@@ -105,7 +105,7 @@ export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
   propose(view) {
     // A stream that its provider rate-limits leaves its test case without a result.
-    if (!view.cases.some((testCase) => isFailedCase(testCase) || dataString(testCase, 'chat') === 'rate-limited')) return [];
+    if (!view.cases.some((judged) => isFailedCase(judged) || dataString(judged, 'chat') === 'rate-limited')) return [];
     const providers = uniq(providerControlsOf(view).map(({ provider }) => provider));
     return providers.flatMap((provider) => claimFor(view, provider));
   },

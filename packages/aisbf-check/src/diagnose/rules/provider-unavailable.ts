@@ -55,7 +55,7 @@ function failoverBeforeRefusals(view: RunView, provider: string, refusals: reado
 
 /** Returns a neighbour whose chat read no provider state under a prefix of its own. */
 const neighbourThatMayShareState = (view: RunView): string | undefined =>
-  casesOfCheck(view, 'prefix-isolation').find((testCase) => dataFieldIs(testCase, 'state', 'unknown'))?.test.part;
+  casesOfCheck(view, 'prefix-isolation').find((judged) => dataFieldIs(judged, 'state', 'unknown'))?.test.part;
 
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
@@ -67,9 +67,9 @@ function claimFor(view: RunView, { provider }: ProviderStatus, broken: ReadonlyS
   const remaining = remainingCauses(view, provider, disabled);
   const routes = routesNamingProvider(view, provider);
   // A chat that completed on another node was not skipped because of this provider, since this provider is disabled on every node.
-  const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
-    dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
-  const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
+  const wasSkippedForOtherProvider = (judged: JudgedCase): boolean =>
+    dataString(judged, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, judged).some(isPassedCase);
+  const affectedCases = casesExplainedByProvider(view, provider).filter((judged) => !wasSkippedForOtherProvider(judged));
   const failover = remaining.mayBeCooldown ? failoverBeforeRefusals(view, provider, refusals) : undefined;
   const neighbour = by === 'hand' || by === 'usage-limit' ? undefined : neighbourThatMayShareState(view);
   const claim = makeClaim('provider-unavailable', {
@@ -88,7 +88,7 @@ function claimFor(view: RunView, { provider }: ProviderStatus, broken: ReadonlyS
       ...listFact('declared routes that call it directly', routes),
     ],
     next: uncachedChatCommand(view, first.request),
-    explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
+    explains: affectedCases.filter((judged) => !isFailedCase(judged) || failedWith(judged, 'all-providers-failed')),
   });
   return [by === 'hand' ? claim : asWarningIfSpareServes(view, claim)];
 }

@@ -33,10 +33,10 @@ const GATEWAY_TIMEOUT = 504;
 const isProvenBuffer = (judged: JudgedCase): boolean => testsSpecStreams(judged.test) || dataString(judged, 'encoding') !== undefined;
 
 /** Pauses were already compared with those of other nodes, and a provider would delay all nodes alike. */
-const wasDelayed = (testCase: JudgedCase): boolean =>
-  (isTimingFailure(testCase) && !failedWith(testCase, 'pauses') && !isProvenBuffer(testCase)) ||
-  testCase.result.flaky === true ||
-  (failedWith(testCase, 'gateway-error') && dataNumber(testCase, 'status') === GATEWAY_TIMEOUT);
+const wasDelayed = (judged: JudgedCase): boolean =>
+  (isTimingFailure(judged) && !failedWith(judged, 'pauses') && !isProvenBuffer(judged)) ||
+  judged.result.flaky === true ||
+  (failedWith(judged, 'gateway-error') && dataNumber(judged, 'status') === GATEWAY_TIMEOUT);
 
 const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered' && isTimeout(outcome.class);
 
@@ -123,12 +123,12 @@ function propose(view: RunView): readonly Claim[] {
   if (blockers.length === 0) return [];
   const providers = blockers.map(({ provider }) => provider);
   const wasQueued = queuedBehindBlockers(view, blockers);
-  const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
-  const queuedCases = delayed.filter((testCase) => {
-    const late = observationsOf(testCase, view.responses).filter(
+  const reachesBlocker = (judged: JudgedCase): boolean => providersOf(judged).some((provider) => providers.includes(provider));
+  const queuedCases = delayed.filter((judged) => {
+    const late = observationsOf(judged, view.responses).filter(
       (observation) => observation.durationMs >= SLOW_CHAT_MS || hasTimedOut(observation),
     );
-    if (reachesBlocker(testCase) || late.length === 0) return false;
+    if (reachesBlocker(judged) || late.length === 0) return false;
     return late.every((observation) => wasSentOverHttp(observation) && wasQueued(observation));
   });
   if (queuedCases.length === 0) return [];
@@ -141,11 +141,7 @@ function propose(view: RunView): readonly Claim[] {
       suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
       facts: [...blockers.map(describeBlocker), `${plural(queuedCases.length, 'other test')} only waited in the queue of such a node`],
       // This finding explains a blocker's failed test case only if it was delayed. Other failures need a cause of their own.
-      explains: [
-        ...blockerCases.filter((testCase) => testCase.result.status !== 'fail'),
-        ...delayed.filter(reachesBlocker),
-        ...queuedCases,
-      ],
+      explains: [...blockerCases.filter((judged) => judged.result.status !== 'fail'), ...delayed.filter(reachesBlocker), ...queuedCases],
     }),
   ];
 }

@@ -62,18 +62,18 @@ function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string
 
 function claimsForUserRoutes(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
-  const isBrokenKind = (testCase: JudgedCase): boolean =>
-    (dataString(testCase, 'kind') === 'user-rotation' && quirks.has('user-rotation-fails')) ||
-    (dataString(testCase, 'kind') === 'user-autoselect' && quirks.has('user-autoselect-fails'));
+  const isBrokenKind = (judged: JudgedCase): boolean =>
+    (dataString(judged, 'kind') === 'user-rotation' && quirks.has('user-rotation-fails')) ||
+    (dataString(judged, 'kind') === 'user-autoselect' && quirks.has('user-autoselect-fails'));
   const cases = casesOfCheck(view, 'route-matrix').filter(isBrokenKind);
-  const errors = cases.filter((testCase) => failedWith(testCase, 'internal-error'));
+  const errors = cases.filter((judged) => failedWith(judged, 'internal-error'));
   if (errors.length === 0 || cases.some(isPassedCase)) return [];
   const routes = uniq(errors.flatMap(({ test }) => test.route ?? []));
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
       suspects: routes.map((route) => ({ factor: 'route', level: route })),
-      facts: [`responses: ${quoteResponses(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
+      facts: [`responses: ${quoteResponses(errors.flatMap((judged) => decisiveExchange(view, judged) ?? []))}`],
       explains: [...errors, ...view.cases.filter((judged) => routes.includes(judged.test.route ?? '') && isBlockedByOtherFailure(judged))],
     }),
   ];
@@ -82,8 +82,8 @@ function claimsForUserRoutes(view: RunView): readonly Claim[] {
 function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   if (!quirks.has('ollama-streams-harm')) return [];
-  const failures = casesOfCheck(view, 'route-matrix').filter((testCase) => {
-    const exchange = isFailedCase(testCase) ? decisiveExchange(view, testCase) : undefined;
+  const failures = casesOfCheck(view, 'route-matrix').filter((judged) => {
+    const exchange = isFailedCase(judged) ? decisiveExchange(view, judged) : undefined;
     return exchange?.request.chat?.stream === true && exchange.http.body.includes(OLLAMA_STREAM_ERROR);
   });
   const providers = uniq(failures.flatMap(providersOf)).filter((provider) => types.get(provider) === 'ollama');
@@ -102,11 +102,11 @@ function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string
 
 function claimsForEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
-  const failures = view.cases.filter(isFailedCase).flatMap((testCase) => {
-    const exchange = decisiveExchange(view, testCase);
+  const failures = view.cases.filter(isFailedCase).flatMap((judged) => {
+    const exchange = decisiveExchange(view, judged);
     if (exchange?.request.method !== 'POST' || exchange.http.status !== 500 || exchange.reading.isFromGateway) return [];
     const quirk = quirkThatBreaks(exchange.request.path);
-    return quirk !== undefined && quirks.has(quirk) ? [{ testCase, exchange }] : [];
+    return quirk !== undefined && quirks.has(quirk) ? [{ judged, exchange }] : [];
   });
   // If some node responds to the same path with status 200, the release is not the cause.
   const isServed = (path: string): boolean =>
@@ -119,7 +119,7 @@ function claimsForEndpoints(view: RunView): readonly Claim[] {
       finding: { id: 'release-defect', variant: 'endpoints', values: { release } },
       suspects: [],
       facts: [`responses to POST ${paths.join(', ')}: ${quoteResponses(confirmed.map(({ exchange }) => exchange))}`],
-      explains: confirmed.map(({ testCase }) => testCase),
+      explains: confirmed.map(({ judged }) => judged),
     }),
   ];
 }

@@ -29,11 +29,11 @@ function oldReleasesOf(view: RunView, node: string): readonly string[] {
 }
 
 /** True if the test case failed because a path, table or column is missing, as it would be in an older release. */
-function needsLaterRelease(testCase: JudgedCase): boolean {
-  if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
+function needsLaterRelease(judged: JudgedCase): boolean {
+  if (failedWith(judged, 'unexpected-status')) return judged.basis?.author === 'node' && judged.basis.status === 404;
   return (
-    failedWith(testCase, 'schema-incomplete') ||
-    (hasCode(testCase, 'query-failed') && isMissingTableOrColumnError(dataString(testCase, 'message')))
+    failedWith(judged, 'schema-incomplete') ||
+    (hasCode(judged, 'query-failed') && isMissingTableOrColumnError(dataString(judged, 'message')))
   );
 }
 

@@ -15,7 +15,7 @@ import type { Claim, Rule } from '../rule.js';
 
 // If all members of a rotation fail, its error response names them.
 
-const failedMembersOf = (testCase: JudgedCase): readonly string[] => dataStrings(testCase, 'failedProviders');
+const failedMembersOf = (judged: JudgedCase): readonly string[] => dataStrings(judged, 'failedProviders');
 
 /** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
 function exhaustedRotations(view: RunView): readonly JudgedCase[] {
@@ -23,17 +23,17 @@ function exhaustedRotations(view: RunView): readonly JudgedCase[] {
     providerControlsOf(view).flatMap(({ provider, outcome }) => (outcome === 'cooldown' ? [] : provider)),
   );
   return directChats(view).filter(
-    (testCase) =>
-      failedWith(testCase, 'all-providers-failed') &&
-      failedMembersOf(testCase).length > 0 &&
-      !failedMembersOf(testCase).some((member) => directlyProbedProviders.has(member)),
+    (judged) =>
+      failedWith(judged, 'all-providers-failed') &&
+      failedMembersOf(judged).length > 0 &&
+      !failedMembersOf(judged).some((member) => directlyProbedProviders.has(member)),
   );
 }
 
 /** Returns the members that every response names as failed. If there are none, it returns all members that any response names. */
 function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
   const namedMembers = uniq(cases.flatMap(failedMembersOf));
-  const common = namedMembers.filter((member) => cases.every((testCase) => failedMembersOf(testCase).includes(member)));
+  const common = namedMembers.filter((member) => cases.every((judged) => failedMembersOf(judged).includes(member)));
   return common.length > 0 ? common : namedMembers;
 }
 
@@ -42,9 +42,9 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const nodes = uniq(cases.flatMap(({ test }) => test.node ?? []));
   const [node = ''] = nodes;
   // One failure starts a cooldown on all nodes. Chats that then fail because of the cooldown are only an effect.
-  const chatsInCooldown = directChats(view).filter((testCase) => {
-    const skipped = dataStrings(testCase, 'skippedProviders');
-    return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
+  const chatsInCooldown = directChats(view).filter((judged) => {
+    const skipped = dataStrings(judged, 'skippedProviders');
+    return failedWith(judged, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
   const stoppedRoutes = uniq([...cases, ...chatsInCooldown].flatMap(({ test }) => test.route ?? []));
   const skippedChats = casesOfCheck(view, 'route-matrix').filter(
@@ -90,7 +90,7 @@ export const rotationMembers: Rule = {
     const cases = exhaustedRotations(view);
     if (cases.length === 0) return [];
     const passedCases = view.cases.filter(({ result }) => result.status === 'pass');
-    const workingProviders = new Set(passedCases.map((testCase) => dataString(testCase, 'servedProvider')));
+    const workingProviders = new Set(passedCases.map((judged) => dataString(judged, 'servedProvider')));
     const isAnySuspectWorking = suspectsOf(cases).some((provider) => workingProviders.has(provider));
     return isAnySuspectWorking ? [] : [ambiguousUnlessCalled(view, claimFor(view, cases), errorResponsesOf(view, cases))];
   },

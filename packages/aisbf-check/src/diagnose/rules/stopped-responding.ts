@@ -56,15 +56,15 @@ export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
     // An AISBF node responds to no request while it waits for MySQL or Redis, so an unreachable store explains the silence.
-    if (probedNodesOf(view).length < 2 || view.cases.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+    if (probedNodesOf(view).length < 2 || view.cases.some((judged) => hasCode(judged, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
     const { unanswered, sinceMs, responseCount } = silence;
     const unansweredKeys = new Set(unanswered.map(({ question }) => question.key));
-    const isEffect = (testCase: JudgedCase): boolean =>
-      failedWith(testCase, 'no-answer', 'balancer-failed', 'node-not-reached') ||
-      isBlockedByOtherFailure(testCase) ||
-      (isFailedCase(testCase) && testCase.result.evidence.some((key) => unansweredKeys.has(key)));
+    const isEffect = (judged: JudgedCase): boolean =>
+      failedWith(judged, 'no-answer', 'balancer-failed', 'node-not-reached') ||
+      isBlockedByOtherFailure(judged) ||
+      (isFailedCase(judged) && judged.result.evidence.some((key) => unansweredKeys.has(key)));
     const stores = storesRespondingAfter(view, sinceMs);
     return [
       makeClaim('stopped-responding', {

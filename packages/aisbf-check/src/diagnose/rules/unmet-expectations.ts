@@ -12,7 +12,7 @@ import type { Claim, Rule } from '../rule.js';
 const MAX_EXAMPLES = 2;
 
 /** The result's field `unmet` names the key of `expect` that was not met, such as `content`. */
-const isUnmet = (testCase: JudgedCase): boolean => isFailedCase(testCase) && dataString(testCase, 'unmet') !== undefined;
+const isUnmet = (judged: JudgedCase): boolean => isFailedCase(judged) && dataString(judged, 'unmet') !== undefined;
 
 /** True if the identity's chats miss the expectation on every node that gave a well-formed response. */
 function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
@@ -21,9 +21,9 @@ function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
 }
 
 function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
-  return [...mapByKnownKey(cases, (testCase) => dataString(testCase, 'unmet'))].flatMap(([key, unmet]) => {
+  return [...mapByKnownKey(cases, (judged) => dataString(judged, 'unmet'))].flatMap(([key, unmet]) => {
     const expected = String(unmet[0]?.result.data['expected']);
-    const received = uniq(unmet.flatMap((testCase) => dataString(testCase, 'received') ?? []));
+    const received = uniq(unmet.flatMap((judged) => dataString(judged, 'received') ?? []));
     const more = received.length > MAX_EXAMPLES ? ` and ${received.length - MAX_EXAMPLES} more` : '';
     const expectation = key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`;
     return [`expected: ${expectation}`, `received: ${received.slice(0, MAX_EXAMPLES).join(', ')}${more}`];
@@ -46,7 +46,7 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
       isBlockedByOtherFailure(judged),
   );
   const request = decisiveExchange(view, first)?.request;
-  const key = uniq(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ');
+  const key = uniq(unmet.flatMap((judged) => dataString(judged, 'unmet') ?? [])).join(' and ');
   const members = joinNamesShort(wrongMembersOf(unmet));
   const claim = makeClaim('unmet-expectations', {
     finding:
@@ -63,7 +63,7 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
     explains: [...unmet, ...skippedLimits],
   });
   // An interrupted test case might have met the expectation. Listing it as evidence (`restsOn`) marks the finding as uncertain.
-  const interruptedCases = affected.filter((testCase) => dataString(testCase, 'because') === 'interrupted');
+  const interruptedCases = affected.filter((judged) => dataString(judged, 'because') === 'interrupted');
   return [{ ...claim, restsOn: [...unmet, ...interruptedCases].map(({ id }) => id) }];
 }
 

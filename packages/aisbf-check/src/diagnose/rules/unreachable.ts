@@ -32,13 +32,13 @@ import { dnsLookupCommand, healthCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 
 const errorClassesOn = (view: RunView, node: string): readonly string[] =>
-  uniq(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? []));
+  uniq(directCasesOn(view, node).flatMap((judged) => dataString(judged, 'class') ?? []));
 
-const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
+const failedAsIfNodeIsDown = (judged: JudgedCase): boolean => failedWith(judged, 'gateway-error', 'no-answer', 'unexpected-status');
 
 /** A gateway error counts even if it names another node. */
 const balancerFailuresCausedBy = (view: RunView, node: string): readonly JudgedCase[] => [
-  ...balancerChatsExplainedBy(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
+  ...balancerChatsExplainedBy(view, node, (judged) => failedAsIfNodeIsDown(judged) || failsLikeDirectChatOn(view, node)(judged)),
   ...view.cases.filter((judged) => judged.test.entry === 'balancer' && servingNodeOf(judged) === node && isFailedCase(judged)),
 ];
 
@@ -67,7 +67,7 @@ const tlsAlertOf = (view: RunView, node: string): string | undefined =>
 
 /** True if the node asked for a client certificate and then closed the connection. With TLS 1.3, the alert is often lost in that case. */
 const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
-  directCasesOn(view, node).some((testCase) => dataFlag(testCase, 'asksForCertificate')) &&
+  directCasesOn(view, node).some((judged) => dataFlag(judged, 'asksForCertificate')) &&
   !errorClassesOn(view, node).some((errorClass) => errorClass.endsWith('timeout'));
 
 function requiresClientCertificate(view: RunView, node: string): boolean {
@@ -148,10 +148,10 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
     facts: [...tlsFacts(view, firstNode), ...(isBalancerUnaffected(view) ? ['requests through the balancer succeed'] : [])],
     next: healthCommand(view, firstNode),
     explains: view.cases.filter(
-      (testCase) =>
-        failedWith(testCase, 'no-answer', 'store-unreachable', 'gateway-error', 'balancer-failed', 'node-not-reached') ||
-        isBlockedByOtherFailure(testCase) ||
-        hasCode(testCase, 'store-unreachable'),
+      (judged) =>
+        failedWith(judged, 'no-answer', 'store-unreachable', 'gateway-error', 'balancer-failed', 'node-not-reached') ||
+        isBlockedByOtherFailure(judged) ||
+        hasCode(judged, 'store-unreachable'),
     ),
   });
 }

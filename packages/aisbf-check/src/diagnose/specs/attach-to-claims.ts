@@ -49,19 +49,19 @@ function withEffects(claim: Claim, effects: readonly JudgedCase[]): Claim {
 const skippedTests = memoizePerObject((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
 
 /** True if the skipped test would certainly have failed the run: its spec has the severity `error`, and all its providers failed. */
-function wouldHaveFailedRun(view: RunView, test: JudgedCase, failedProviders: readonly string[]): boolean {
-  const hasNoWorkingProvider = providersOf(test).every((provider) => failedProviders.includes(provider));
-  return hasNoWorkingProvider && specOfCase(view, test)?.severity === 'error';
+function wouldHaveFailedRun(view: RunView, judged: JudgedCase, failedProviders: readonly string[]): boolean {
+  const hasNoWorkingProvider = providersOf(judged).every((provider) => failedProviders.includes(provider));
+  return hasNoWorkingProvider && specOfCase(view, judged)?.severity === 'error';
 }
 
 /** Adds the tests that were skipped because of the claim's providers. A warning becomes an error if one of them could not have passed. */
 function withSkippedTests(view: RunView, claim: Claim): Claim {
   const providers = suspectNames(claim, 'provider');
-  const skipped = providers.length === 0 ? [] : skippedTests(view).filter((test) => involvesClaimSuspects(view, test, claim));
+  const skipped = providers.length === 0 ? [] : skippedTests(view).filter((judged) => involvesClaimSuspects(view, judged, claim));
   // A provider that rejects only built-in chats would have completed a test that it completed on another target.
   const servesSpecs = providers.every((provider) => builtInRejectionsOf(view, provider) !== undefined);
-  const unproven = skipped.filter((test) => !(servesSpecs && wasSpared(view, test)));
-  const becomesError = claim.finding.severity === 'warning' && unproven.some((test) => wouldHaveFailedRun(view, test, providers));
+  const unproven = skipped.filter((judged) => !(servesSpecs && wasSpared(view, judged)));
+  const becomesError = claim.finding.severity === 'warning' && unproven.some((judged) => wouldHaveFailedRun(view, judged, providers));
   return {
     ...claim,
     finding: becomesError ? { ...claim.finding, severity: 'error' } : claim.finding,
@@ -82,13 +82,13 @@ export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): re
 
   const alreadyExplained = new Set(faults.flatMap(({ ownFailures }) => ownFailures));
   return faults.map((fault) => {
-    const effects = fault.possibleEffects.filter((test) => !alreadyExplained.has(test));
-    for (const test of effects) alreadyExplained.add(test);
+    const effects = fault.possibleEffects.filter((judged) => !alreadyExplained.has(judged));
+    for (const judged of effects) alreadyExplained.add(judged);
     const claim = withSkippedTests(view, withEffects(fault.claim, effects));
     if (!fault.isShownOnlyBySpecs) return claim;
     // Without this claim, its tests would be reported as `Spec "a" fails`. The user may have waived that finding, or accepted it in a
     // baseline. Listing it under `replaced` makes the waiver or baseline apply to this claim too.
     const tests = new Set([...fault.ownFailures, ...effects]);
-    return { ...claim, replaced: claimsForFailedTests(view, (test) => tests.has(test)) };
+    return { ...claim, replaced: claimsForFailedTests(view, (judged) => tests.has(judged)) };
   });
 }

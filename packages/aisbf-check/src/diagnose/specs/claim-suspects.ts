@@ -12,19 +12,19 @@ export function suspectNames({ finding }: Claim, kind: FactorName): readonly str
 }
 
 /** If the response does not say which provider served a test, it may have been any provider of the route. */
-function mayInvolveProviders(test: JudgedCase, providers: readonly string[]): boolean {
-  const served = dataString(test, 'servedProvider');
-  const called = served === undefined ? providersOf(test) : [served];
+function mayInvolveProviders(judged: JudgedCase, providers: readonly string[]): boolean {
+  const served = dataString(judged, 'servedProvider');
+  const called = served === undefined ? providersOf(judged) : [served];
   return called.some((provider) => providers.includes(provider));
 }
 
 /** A spec names a model and no route id, so the models are compared. They are parsed first, as `rotation:r` equals `rotation/r`. */
-function callsRoutes(view: RunView, test: JudgedCase, routeIds: readonly string[]): boolean {
+function callsRoutes(view: RunView, judged: JudgedCase, routeIds: readonly string[]): boolean {
   const { cluster, contract } = view.ctx;
   const normalize = (model: string): string => JSON.stringify(contract.parseModel(model) ?? model);
   const routes = cluster.routes.filter(({ id }) => routeIds.includes(id));
   const models = routes.map(({ model }) => normalize(model));
-  const steps = specOfCase(view, test)?.steps ?? [];
+  const steps = specOfCase(view, judged)?.steps ?? [];
   return steps.some(({ action }) => action.kind === 'chat' && models.includes(normalize(action.model)));
 }
 
@@ -37,15 +37,15 @@ const ALWAYS_KNOWN_KINDS: readonly FactorName[] = ['identity', 'entry', 'vantage
  *
  * @example A claim blames the provider beta on aisbf-2. A chat to `beta/m` on aisbf-2 involves that. The same chat on aisbf-1 does not.
  */
-export function involvesClaimSuspects(view: RunView, test: JudgedCase, claim: Claim): boolean {
+export function involvesClaimSuspects(view: RunView, judged: JudgedCase, claim: Claim): boolean {
   const nodes = suspectNames(claim, 'node');
   // If the balancer does not say which node served a test, it may have been any.
-  const mayInvolveNodes = mayBeCausedByNodes(test, nodes) || isOnUnknownNode(test);
+  const mayInvolveNodes = mayBeCausedByNodes(judged, nodes) || isOnUnknownNode(judged);
   if (nodes.length > 0 && !mayInvolveNodes) return false;
   const providers = suspectNames(claim, 'provider');
-  if (providers.length > 0 && !mayInvolveProviders(test, providers)) return false;
+  if (providers.length > 0 && !mayInvolveProviders(judged, providers)) return false;
   const routes = suspectNames(claim, 'route');
-  if (routes.length > 0 && !callsRoutes(view, test, routes)) return false;
+  if (routes.length > 0 && !callsRoutes(view, judged, routes)) return false;
   const alwaysKnownSuspects = claim.finding.culprits.filter(({ factor }) => ALWAYS_KNOWN_KINDS.includes(factor));
-  return involvesSuspects(test, alwaysKnownSuspects);
+  return involvesSuspects(judged, alwaysKnownSuspects);
 }

@@ -30,8 +30,8 @@ const requestsKeyOf = memoizePerObject(({ steps }: Spec) => {
 });
 
 const testsByRequestsKey = memoizePerObject((view: RunView) =>
-  mapByKnownKey(specCases(view), (test) => {
-    const spec = specOfCase(view, test);
+  mapByKnownKey(specCases(view), (judged) => {
+    const spec = specOfCase(view, judged);
     return spec && requestsKeyOf(spec);
   }),
 );
@@ -70,8 +70,8 @@ export function comparableTests(view: RunView, failure: JudgedCase): readonly Ju
     return required.every((assertion) => hasAssertion(other, assertion));
   });
   const withSameRequests = testsByRequestsKey(view).get(requestsKeyOf(spec)) ?? [];
-  return withSameRequests.filter((test) => {
-    const other = specOfCase(view, test);
+  return withSameRequests.filter((judged) => {
+    const other = specOfCase(view, judged);
     return other !== undefined && isComparable(other);
   });
 }

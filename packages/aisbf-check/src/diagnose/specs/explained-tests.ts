@@ -37,10 +37,10 @@ interface KnownFault {
  * a spec that gets the same 404 on both.
  */
 export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  const tellingTests = tests.filter((test) => !differsOnlyInTime(test));
-  const [withSuspects, withoutSuspects] = partition(tellingTests, (test) => involvesClaimSuspects(view, test, fault.claim));
+  const tellingTests = tests.filter((judged) => !differsOnlyInTime(judged));
+  const [withSuspects, withoutSuspects] = partition(tellingTests, (judged) => involvesClaimSuspects(view, judged, fault.claim));
   const suspectNodes = suspectNames(fault.claim, 'node');
-  const stepPassesOnOtherNodes = tests.some((test) => stepFailsOnlyOn(test, suspectNodes));
+  const stepPassesOnOtherNodes = tests.some((judged) => stepFailsOnlyOn(judged, suspectNodes));
   const passesWithoutSuspects = withoutSuspects.some(isPassedCase) || stepPassesOnOtherNodes;
   const comparisonPointsToFault = passesWithoutSuspects && mayChangeResponses(fault.failures);
 
@@ -59,36 +59,36 @@ const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
   failures.some((failure) => !isOfCheck(failure, 'clock-skew', 'tls'));
 
 /** True if both tests fail at the same line of the spec, and with the same result code. */
-const failsInSameWay = (test: JudgedCase, failure: JudgedCase): boolean =>
-  failsWithSameCode(test, failure) && dataNumber(test, 'line') === dataNumber(failure, 'line');
+const failsInSameWay = (judged: JudgedCase, failure: JudgedCase): boolean =>
+  failsWithSameCode(judged, failure) && dataNumber(judged, 'line') === dataNumber(failure, 'line');
 
 /** One step of a test can run on several nodes. This is true if such a step failed only on these nodes, and passed elsewhere. */
-function stepFailsOnlyOn(test: JudgedCase, nodes: readonly string[]): boolean {
-  const failsOnlyThere = nodesOfFailedStep(test).every((node) => nodes.includes(node));
-  const passesElsewhere = dataStrings(test, 'passedOn').some((target) => !nodes.includes(target));
+function stepFailsOnlyOn(judged: JudgedCase, nodes: readonly string[]): boolean {
+  const failsOnlyThere = nodesOfFailedStep(judged).every((node) => nodes.includes(node));
+  const passesElsewhere = dataStrings(judged, 'passedOn').some((target) => !nodes.includes(target));
   return failsOnlyThere && passesElsewhere;
 }
 
 /** Decides whether a failed test got the kind of error that the fault is known to cause. A response with the wrong content is no error. */
-function showsErrorOfFault(test: JudgedCase, { claim, failures }: KnownFault): boolean {
-  if (!hasError(test)) return false;
+function showsErrorOfFault(judged: JudgedCase, { claim, failures }: KnownFault): boolean {
+  if (!hasError(judged)) return false;
   // A test that was only late fits only a fault that makes other requests late too.
-  if (failedOnlyByTiming(test)) return failures.some(failedOnlyByTiming);
+  if (failedOnlyByTiming(judged)) return failures.some(failedOnlyByTiming);
   // A failing provider shows as its error, or as a cooldown.
   const blamesProvider = suspectNames(claim, 'provider').length > 0;
-  if (blamesProvider) return isProviderCode(test.result.code) || hasCode(test, 'in-cooldown');
+  if (blamesProvider) return isProviderCode(judged.result.code) || hasCode(judged, 'in-cooldown');
   // Where a node gives no response, the balancer sends an error of its own, such as 502. `basis` is the failed response.
-  const gotErrorOfBalancer = test.basis?.author === 'balancer';
+  const gotErrorOfBalancer = judged.basis?.author === 'balancer';
   if (gotErrorOfBalancer && failures.some((failure) => hasCode(failure, 'no-answer'))) return true;
-  return failures.some((failure) => hasSameError(test, failure));
+  return failures.some((failure) => hasSameError(judged, failure));
 }
 
 /** True if both tests failed with the same HTTP status. */
-function hasSameError(test: JudgedCase, knownFailure: JudgedCase): boolean {
+function hasSameError(judged: JudgedCase, knownFailure: JudgedCase): boolean {
   if (knownFailure.basis === undefined) return false;
-  if (knownFailure.basis.status !== test.basis?.status) return false;
+  if (knownFailure.basis.status !== judged.basis?.status) return false;
   if (!isChat(knownFailure)) return true;
   // Chats get the same status for many reasons, so they must also share a provider or the result code.
-  const sharesProvider = intersection(providersOf(test), providersOf(knownFailure)).length > 0;
-  return sharesProvider || test.result.code === knownFailure.result.code;
+  const sharesProvider = intersection(providersOf(judged), providersOf(knownFailure)).length > 0;
+  return sharesProvider || judged.result.code === knownFailure.result.code;
 }

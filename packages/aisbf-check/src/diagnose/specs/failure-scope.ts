@@ -64,7 +64,7 @@ function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] 
 const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
 
 /** True for an error that a node reports about providers, or passes on from them (`by: upstream`). */
-const isProviderError = (test: JudgedCase): boolean => failedWith(test, ...PROVIDER_ERRORS) || dataString(test, 'by') === 'upstream';
+const isProviderError = (judged: JudgedCase): boolean => failedWith(judged, ...PROVIDER_ERRORS) || dataString(judged, 'by') === 'upstream';
 
 export const isStraightToNode = ({ test }: JudgedCase): boolean => test.entry === 'direct';
 
@@ -98,10 +98,10 @@ function scopeOfProviderErrors(failures: readonly JudgedCase[]): FailureScope | 
 }
 
 /** A time-out while waiting for a response is no failed connection. The endpoint may just be slower than the spec allows. */
-function hasConnectionError(test: JudgedCase): boolean {
-  const errorClass = dataString(test, 'class') ?? '';
+function hasConnectionError(judged: JudgedCase): boolean {
+  const errorClass = dataString(judged, 'class') ?? '';
   const timedOutAfterConnecting = isTimeout(errorClass) && errorClass !== 'connect-timeout';
-  return failedWith(test, 'no-answer') && !timedOutAfterConnecting;
+  return failedWith(judged, 'no-answer') && !timedOutAfterConnecting;
 }
 
 /** Blames the nodes if every failure is a failed connection. A test through the balancer may get any error: the balancer sends its own. */
@@ -124,8 +124,8 @@ function scopeOfIdentity(identity: string, failures: readonly JudgedCase[], allP
 }
 
 /** True if the request succeeded, and only its content or its time missed an expectation. */
-const missedOnlyExpectation = (test: JudgedCase): boolean =>
-  dataNumber(test, 'status') < 300 && failedWith(test, 'unmet-expectation', 'differs', 'too-slow');
+const missedOnlyExpectation = (judged: JudgedCase): boolean =>
+  dataNumber(judged, 'status') < 300 && failedWith(judged, 'unmet-expectation', 'differs', 'too-slow');
 
 /**
  * Finds a bad node that a wrong spec would hide. It splits the failures in two, if some nodes reject the request and the others only miss

@@ -6,16 +6,16 @@ import { isOfEndedLab, repeatRequestCommand, safeRerunCommand } from '../phrases
 export const MAX_COMMAND_LENGTH = 800;
 
 /** Returns a curl command that repeats the failed request of a test, unless that would be unsafe or would not show the failure. */
-function curlCommandFor(view: RunView, test: JudgedCase): string | undefined {
+function curlCommandFor(view: RunView, judged: JudgedCase): string | undefined {
   // If several machines (`vantages`) probed the cluster, the failure may not show from the user's machine.
   if (view.vantages !== undefined) return undefined;
   if (isOfEndedLab(view)) return undefined;
   // The first evidence of a result is the request that failed.
-  const [requestKey] = test.result.evidence;
+  const [requestKey] = judged.result.evidence;
   const request = requestKey === undefined ? undefined : view.responses.get(requestKey)?.question;
   if (request?.kind !== 'http') return undefined;
   // A single curl command lacks the effects of other steps.
-  const isOnlyStep = specOfCase(view, test)?.steps.length === 1;
+  const isOnlyStep = specOfCase(view, judged)?.steps.length === 1;
   return isOnlyStep ? repeatRequestCommand(view, request) : undefined;
 }
 

@@ -11,10 +11,10 @@ import { timedOut } from '../facts/node-states.js';
 export const SPECS_THAT_RULE_OUT_CHANCE = 3;
 
 /** True for a failure that a healthy cluster can have too: the chat completed with a wrong reply, or the response came late. */
-export const mayVary = (test: JudgedCase): boolean => dataString(test, 'meaning') === 'completed' || failedWith(test, 'too-slow');
+export const mayVary = (judged: JudgedCase): boolean => dataString(judged, 'meaning') === 'completed' || failedWith(judged, 'too-slow');
 
 /** True for a failure that is worth repeating before it is believed. Unlike {@link mayVary}, it includes getting no response in time. */
-export const mayBeChance = (test: JudgedCase): boolean => mayVary(test) || timedOut(test);
+export const mayBeChance = (judged: JudgedCase): boolean => mayVary(judged) || timedOut(judged);
 
 function evaluatedRepeatsOf({ repeats = [] }: JudgedCase): readonly TestResult[] {
   return repeats.filter(({ status }) => status !== 'not-evaluated');
@@ -22,9 +22,9 @@ function evaluatedRepeatsOf({ repeats = [] }: JudgedCase): readonly TestResult[]
 
 /** Returns the tests, and each repeat as a test of its own. */
 export function attemptsOf(tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  return tests.flatMap((test) => {
-    const repeats = evaluatedRepeatsOf(test).map((result) => ({ ...test, result }));
-    return [test, ...repeats];
+  return tests.flatMap((judged) => {
+    const repeats = evaluatedRepeatsOf(judged).map((result) => ({ ...judged, result }));
+    return [judged, ...repeats];
   });
 }
 
@@ -38,8 +38,8 @@ export function rateOfRepeats(tests: readonly JudgedCase[]): Rate {
  * Counts the rounds of one kind in which the run has repeated a test. A round sends the test as it is (`unchanged`), or sends its chat to
  * each model of its route separately (`on-members`).
  */
-export function countRounds({ record }: RunView, test: JudgedCase, kind: 'unchanged' | 'on-members'): number {
-  const roundsOfTest = (record.repeated ?? []).filter(({ cells: cases }) => cases.includes(test.id));
+export function countRounds({ record }: RunView, judged: JudgedCase, kind: 'unchanged' | 'on-members'): number {
+  const roundsOfTest = (record.repeated ?? []).filter(({ cells: cases }) => cases.includes(judged.id));
   const unchangedCount = roundsOfTest.filter(({ unchanged }) => unchanged).length;
   return kind === 'unchanged' ? unchangedCount : roundsOfTest.length - unchangedCount;
 }
@@ -48,8 +48,8 @@ export function countRounds({ record }: RunView, test: JudgedCase, kind: 'unchan
 export const failsSometimes = ({ attempts }: JudgedCase): boolean => attempts !== undefined && attempts.failed < attempts.of;
 
 /** True for a control that passed at first, and failed when it was repeated: all of its failed attempts are repeats. */
-export const failedOnlyInRepeats = (test: JudgedCase): boolean =>
-  !isPassedCase(test) && test.attempts?.failed === rateOfRepeats([test]).failed;
+export const failedOnlyInRepeats = (judged: JudgedCase): boolean =>
+  !isPassedCase(judged) && judged.attempts?.failed === rateOfRepeats([judged]).failed;
 
 const SIGNIFICANCE_LEVEL = 0.025;
 

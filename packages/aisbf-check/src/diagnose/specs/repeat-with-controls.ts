@@ -46,7 +46,7 @@ function mostlyPassWhenRepeated(tests: readonly JudgedCase[]): boolean {
  */
 export function roundWithControls(view: RunView, failures: readonly JudgedCase[], maxRequests: number): Repetition | undefined {
   // A repeat through the route may reach another member, and each node has called a wrong member already.
-  const throughRoute = failures.filter((test) => wrongMembersOf([test]).length === 0);
+  const throughRoute = failures.filter((judged) => wrongMembersOf([judged]).length === 0);
   const chosenFailures = preferDirect(throughRoute).slice(0, TESTS_PER_SIDE);
   const [failure] = chosenFailures;
   if (failure === undefined) return undefined;
@@ -71,6 +71,6 @@ export function roundWithControls(view: RunView, failures: readonly JudgedCase[]
   const requestCount = sumBy(tests, ({ test }) => maxOwnRequests(view.ctx, spec, test));
   if (requestCount > maxRequests) return undefined;
   // Further failed calls could start a cooldown.
-  if (tests.some((test) => mayStartCooldown(view, test))) return undefined;
+  if (tests.some((judged) => mayStartCooldown(view, judged))) return undefined;
   return { cells: tests.map(({ id }) => id), unchanged: true };
 }

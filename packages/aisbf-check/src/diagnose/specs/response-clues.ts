@@ -49,11 +49,11 @@ function failedChatsOf(view: RunView, failures: readonly JudgedCase[]): readonly
   // Only the first test may have been repeated on the members, which words their errors best. So its entries come last, and win.
   const recordedErrors = failures.toReversed().flatMap((failure) => Object.entries(dataObject(failure, 'memberErrors')));
   const memberErrors = new Map(recordedErrors.map(([member, error]) => [member, String(error)]));
-  return failures.flatMap((test) => {
-    const chat = decisiveExchange(view, test);
+  return failures.flatMap((judged) => {
+    const chat = decisiveExchange(view, judged);
     if (chat?.request.chat === undefined) return [];
-    const missedExpectation = isCompleted(chat) ? failedAssertionOf(view, test)?.kind : undefined;
-    return { view, test, chat, memberErrors, missedExpectation };
+    const missedExpectation = isCompleted(chat) ? failedAssertionOf(view, judged)?.kind : undefined;
+    return { view, test: judged, chat, memberErrors, missedExpectation };
   });
 }
 

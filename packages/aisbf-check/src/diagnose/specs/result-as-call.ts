@@ -53,27 +53,27 @@ export function resultAsCall(
   return mayLackRole({ identity, model }, result, chat.http) ? explainUnknownRoute(view, model, result) : result;
 }
 
-const missedOnlyExpectation = (test: JudgedCase): boolean => !hasError(test);
+const missedOnlyExpectation = (judged: JudgedCase): boolean => !hasError(judged);
 
 /** True if the test got a well-formed completion, even one that was too slow or had the wrong content. */
-export function gotCompletion(view: RunView, test: JudgedCase): boolean {
-  if (isPassedCase(test)) return true;
-  const chat = decisiveChat(view, test);
+export function gotCompletion(view: RunView, judged: JudgedCase): boolean {
+  if (isPassedCase(judged)) return true;
+  const chat = decisiveChat(view, judged);
   if (chat === undefined || !isCompleted(chat)) return false;
-  return missedOnlyExpectation(test) || hasCode(test, 'too-slow');
+  return missedOnlyExpectation(judged) || hasCode(judged, 'too-slow');
 }
 
 /** True for a failure that a plain, short chat to the same route would not have had. */
-function failedForReasonOfSpec(view: RunView, spec: Spec, test: JudgedCase): boolean {
-  if (missedOnlyExpectation(test)) return true;
+function failedForReasonOfSpec(view: RunView, spec: Spec, judged: JudgedCase): boolean {
+  if (missedOnlyExpectation(judged)) return true;
   const setsOwnTimeout = spec.steps.some(({ timeoutMs }) => timeoutMs !== undefined);
-  if (setsOwnTimeout && timedOut(test)) return true;
+  if (setsOwnTimeout && timedOut(judged)) return true;
   // The node reacted to this very request: it blocked the prompt, for example, or split it into parts.
-  if (isResponseWrittenByNode(view, test)) return true;
-  const exchange = decisiveExchange(view, test);
+  if (isResponseWrittenByNode(view, judged)) return true;
+  const exchange = decisiveExchange(view, judged);
   if (exchange !== undefined && isUnservedPath(exchange)) return true;
-  const gotCachedResponse = cachedResponseOf(view, test) !== undefined;
-  const hasMisspeltModel = misspeltModelOf(view, test) !== undefined;
+  const gotCachedResponse = cachedResponseOf(view, judged) !== undefined;
+  const hasMisspeltModel = misspeltModelOf(view, judged) !== undefined;
   return gotCachedResponse || hasMisspeltModel;
 }
 

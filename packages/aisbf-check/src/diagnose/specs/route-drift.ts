@@ -11,8 +11,8 @@ import { isStraightToNode } from './failure-scope.js';
 const membersKeyOf = ({ factors }: JudgedCase): string | undefined => factors.candidates?.toSorted().join() ?? factors.provider;
 
 /** A test lists the providers of all its steps together, so they are the members of a route only if the spec calls just one. */
-function callsOneRoute(view: RunView, test: JudgedCase): boolean {
-  const steps = specOfCase(view, test)?.steps ?? [];
+function callsOneRoute(view: RunView, judged: JudgedCase): boolean {
+  const steps = specOfCase(view, judged)?.steps ?? [];
   const models = steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : []));
   return uniq(models).length === 1;
 }

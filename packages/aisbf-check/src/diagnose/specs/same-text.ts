@@ -48,10 +48,12 @@ const LABEL = /^["'*`]*(?:[\p{L}\p{N}'’-]{1,20}(?:[\s\p{P}]{1,4}|$)){1,3}$/u;
 const mayBeChoice = ({ text, isCutOff }: Reply): boolean => !isCutOff && (LABEL.test(text) || parsedOrUndefined(text) !== undefined);
 
 function wrongRepliesOf(view: RunView): readonly WrongReply[] {
-  const failures = attemptsOf(specCases(view)).filter((test) => hasWrongContent(view, test) && cachedResponseOf(view, test) === undefined);
-  const ofSpecs = failures.flatMap((test) => {
-    const reply = decisiveReply(view, test);
-    return reply === undefined ? [] : { reply, test };
+  const failures = attemptsOf(specCases(view)).filter(
+    (judged) => hasWrongContent(view, judged) && cachedResponseOf(view, judged) === undefined,
+  );
+  const ofSpecs = failures.flatMap((judged) => {
+    const reply = decisiveReply(view, judged);
+    return reply === undefined ? [] : { reply, test: judged };
   });
   const ofMembers = uniqBy(ofSpecs, ({ reply }) => `${reply.prompt} ${reply.text}`).flatMap(({ reply: { prompt, text }, test }) =>
     repliesToPrompt(view, prompt).flatMap((reply) => (reply.chat.request.testsMember && reply.text === text ? { reply, test } : [])),

@@ -34,7 +34,7 @@ export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
 const specNameOf = ({ test }: JudgedCase): string | undefined => test.part;
 
-const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => uniq(failures.flatMap((test) => specNameOf(test) ?? []));
+const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => uniq(failures.flatMap((judged) => specNameOf(judged) ?? []));
 
 const MAX_NAME_LENGTH_IN_TITLE = 80;
 
@@ -65,7 +65,7 @@ function commonParts(view: RunView, failures: readonly JudgedCase[], clues: read
     next: nextCommand(view, failures),
     explains: failures,
     // The finding is only a warning if the user gave all its specs `severity: warning`.
-    isHarmless: failures.every((test) => specOfCase(view, test)?.severity === 'warning'),
+    isHarmless: failures.every((judged) => specOfCase(view, judged)?.severity === 'warning'),
   };
 }
 
@@ -131,7 +131,7 @@ function titlePhrases(failures: readonly JudgedCase[], { suspects }: FailureScop
 
 /** Returns the time and the limit of the slowest test, if one was late. */
 function lateness(failures: readonly JudgedCase[]): Readonly<Record<string, number>> {
-  const slowest = maxBy(failures.filter(failsWith('too-slow')), (test) => dataNumber(test, 'ms'));
+  const slowest = maxBy(failures.filter(failsWith('too-slow')), (judged) => dataNumber(judged, 'ms'));
   return slowest === undefined ? {} : { ms: Math.round(dataNumber(slowest, 'ms')), maxMs: dataNumber(slowest, 'max') };
 }
 

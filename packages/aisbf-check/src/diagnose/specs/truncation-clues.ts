@@ -22,8 +22,8 @@ function findControl({ view, test }: Pick<FailedChat, 'view' | 'test'>, fits: (r
 }
 
 /** True if a token limit only ended a reply that had gone wrong before. */
-export const isLimitRuledOut = (view: RunView, test: JudgedCase): boolean =>
-  sameTextOf(view, test) !== undefined || findControl({ view, test }, isFarShorter) !== undefined;
+export const isLimitRuledOut = (view: RunView, judged: JudgedCase): boolean =>
+  sameTextOf(view, judged) !== undefined || findControl({ view, test: judged }, isFarShorter) !== undefined;
 
 /** A chat that goes directly to a member gets that member's limit from the rotation, unless the spec or the cluster file sets one. */
 function isLimitOfRotation({ view, test, chat }: FailedChat, limit: number): boolean {

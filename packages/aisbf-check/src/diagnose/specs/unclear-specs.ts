@@ -32,8 +32,8 @@ export function warningsOfSpec(spec: Pick<Spec, 'name' | 'warnings'>, tests: rea
   return [...fromLoading, ...onePerPosition].toSorted((a, b) => a.line - b.line);
 }
 
-function gotUnknownCallerError(view: RunView, test: JudgedCase): boolean {
-  const observations = test.result.evidence.flatMap((key) => view.responses.get(key) ?? []);
+function gotUnknownCallerError(view: RunView, judged: JudgedCase): boolean {
+  const observations = judged.result.evidence.flatMap((key) => view.responses.get(key) ?? []);
   return observations.some(({ question, outcome }) => isUnidentified(interpretResponse(question, outcome).refusal));
 }
 
@@ -50,10 +50,10 @@ function sharesTokenOrNode({ test }: JudgedCase, { test: other }: JudgedCase): b
  * @example A spec expects 403 for alice and passes, but only because aisbf-3 says "Invalid authentication token". If another test of
  * alice, or another test on aisbf-3, fails with that error, the warning is redundant.
  */
-function hasRedundantTokenWarning(view: RunView, test: JudgedCase): boolean {
-  const warnsOfToken = warningsIn(test.result).some(({ cause }) => cause === 'unknown-token');
+function hasRedundantTokenWarning(view: RunView, judged: JudgedCase): boolean {
+  const warnsOfToken = warningsIn(judged.result).some(({ cause }) => cause === 'unknown-token');
   if (!warnsOfToken) return false;
-  const relatedFailures = view.cases.filter((other) => isFailedCase(other) && sharesTokenOrNode(test, other));
+  const relatedFailures = view.cases.filter((other) => isFailedCase(other) && sharesTokenOrNode(judged, other));
   return relatedFailures.some((failure) => gotUnknownCallerError(view, failure));
 }
 
@@ -67,7 +67,7 @@ interface PlacedWarning extends SpecWarning {
 function warningsToReport(view: RunView, spec: Spec): readonly PlacedWarning[] {
   const tests = casesBySpec(view).get(spec.name);
   if (tests === undefined || spec.skip !== undefined) return [];
-  const testsToReport = tests.filter((test) => !hasRedundantTokenWarning(view, test));
+  const testsToReport = tests.filter((judged) => !hasRedundantTokenWarning(view, judged));
   return warningsOfSpec(spec, testsToReport).map((warning) => ({
     ...warning,
     specName: spec.name,

@@ -26,11 +26,11 @@ const LISTINGS_BEFORE_CHAT = 4;
 export const readCountBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + LISTINGS_BEFORE_CHAT;
 
 /** Returns the maximum cost of a chat test case, with its control chats. */
-export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
+export function chatCost(ctx: CheckContext, test: TestCase): Cost {
   if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
-  const route = routesOf(ctx).find(({ id }) => id === testCase.route);
+  const route = routesOf(ctx).find(({ id }) => id === test.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
-  const identity = identityOf(ctx.cluster, testCase.identity ?? '');
+  const identity = identityOf(ctx.cluster, test.identity ?? '');
   // A model may be offered at several endpoints. The next one is tried only if the previous one does not know the route.
   const endpoints = model === undefined || identity === undefined ? 1 : Math.max(1, ctx.contract.chatWays(model, identity).length);
   const isSingleProvider = model !== undefined && providerRoutingKind(model) === 'direct';
@@ -42,7 +42,7 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   const attempts = hasTimeLimit ? 2 : 1;
   // A node gets the chat at each endpoint, and for a group also a control chat for each provider.
   const chatsPerNode = endpoints + (isSingleProvider ? 0 : MAX_MEMBERS);
-  const chatsPerAttempt = testCase.node === undefined ? chatsPerNode * nodeCount + endpoints : chatsPerNode;
+  const chatsPerAttempt = test.node === undefined ? chatsPerNode * nodeCount + endpoints : chatsPerNode;
   const completions = attempts * chatsPerAttempt;
   return { requests: completions + nodeCount * readCountBeforeChat(ctx), completions };
 }

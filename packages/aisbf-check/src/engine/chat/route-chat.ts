@@ -33,9 +33,9 @@ export interface RouteAndChat {
 
 const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
 
-export function routeAndChatOf(ctx: CheckContext, testCase: Pick<TestCase, 'route' | 'identity'>): RouteAndChat | undefined {
-  const route = routesOf(ctx).find(({ id }) => id === testCase.route);
-  const identity = route && callerOf(ctx.cluster, route, testCase.identity ?? '');
+export function routeAndChatOf(ctx: CheckContext, test: Pick<TestCase, 'route' | 'identity'>): RouteAndChat | undefined {
+  const route = routesOf(ctx).find(({ id }) => id === test.route);
+  const identity = route && callerOf(ctx.cluster, route, test.identity ?? '');
   const model = route === undefined ? undefined : ctx.contract.parseModel(route.model);
   if (route === undefined || identity === undefined || model === undefined) return undefined;
   const promptOption = route.expect.prompt === undefined ? {} : { routePrompt: route.expect.prompt };
@@ -43,25 +43,24 @@ export function routeAndChatOf(ctx: CheckContext, testCase: Pick<TestCase, 'rout
   return { route, chat: { identity, model, lookTwice: true, ...promptOption, ...streamOption } };
 }
 
-export const destinationOf = (testCase: TestCase): Destination =>
-  testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
+export const destinationOf = (test: TestCase): Destination => (test.node === undefined ? { kind: 'balancer' } : toNode(test.node));
 
-function* providerListingsOf(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
-  const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
+function* providerListingsOf(ctx: CheckContext, test: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
+  const nodes = nodesReachedThrough(ctx, destinationOf(test));
   const listings = yield* together(nodes.map((node) => attempt(fetchRouteProviders(ctx, toNode(node), model, identity))));
   return listings.filter((listing) => listing.kind === 'value').map(({ value }) => value);
 }
 
-function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
+function* respondersOf(ctx: CheckContext, test: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
   if (chat.model.kind !== 'autoselect') return {};
-  const listings = yield* providerListingsOf(ctx, testCase, chat);
+  const listings = yield* providerListingsOf(ctx, test, chat);
   return { responders: uniq(listings.flatMap(({ responders = [] }) => responders)).toSorted() };
 }
 
-export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: RouteAndChat): Judging<Factors> {
+export function* chatFactors(ctx: CheckContext, test: TestCase, { chat }: RouteAndChat): Judging<Factors> {
   const { model } = chat;
   if (providerRoutingKind(model) === 'direct') return { provider: model.id };
-  const listings = yield* providerListingsOf(ctx, testCase, chat);
+  const listings = yield* providerListingsOf(ctx, test, chat);
   return listings.length === 0 ? {} : { candidates: uniq(listings.flatMap(({ providers }) => providers)).toSorted() };
 }
 
@@ -69,8 +68,8 @@ export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Ro
  * Sends the chat of a route. If a stream could put a provider into cooldown, the chat is sent without streaming.
  * The check `streaming` reports the skipped stream.
  */
-function* send(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<HttpRequest> {
-  const to = destinationOf(testCase);
+function* send(ctx: CheckContext, test: TestCase, { route, chat }: RouteAndChat): Judging<HttpRequest> {
+  const to = destinationOf(test);
   const isUnsafeStream = chat.stream === true && (yield* whyNoStream(ctx, to, route, chat, 'declared')) !== undefined;
   const ownChat = isUnsafeStream ? omit(chat, ['stream']) : chat;
   const safeChat = (yield* chatOfStandIn(ctx, to, ownChat)) ?? ownChat;
@@ -79,13 +78,9 @@ function* send(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndC
 }
 
 /** Returns the nodes' result for the balancer's test case too, if every node skipped the chat because the cluster file lacks a key. */
-function* missingSettingResultOfNodes(
-  ctx: CheckContext,
-  testCase: TestCase,
-  result: TestResult,
-): Judging<TestResult<ChatKind> | undefined> {
-  if (testCase.node !== undefined || result.status !== 'not-evaluated') return undefined;
-  const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeRouteChat(ctx, { ...testCase, node: id, entry: 'direct' })));
+function* missingSettingResultOfNodes(ctx: CheckContext, test: TestCase, result: TestResult): Judging<TestResult<ChatKind> | undefined> {
+  if (test.node !== undefined || result.status !== 'not-evaluated') return undefined;
+  const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeRouteChat(ctx, { ...test, node: id, entry: 'direct' })));
   return direct.every(({ result }) => isSkippedForMissingSetting(result)) ? direct[0]?.result : undefined;
 }
 
@@ -98,23 +93,23 @@ export interface RouteChat {
 }
 
 /** @param call a chat that was already sent, and counts as the route's own */
-export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: HttpRequest): Judging<RouteChat> {
-  const routeAndChat = routeAndChatOf(ctx, testCase);
+export function* judgeRouteCall(ctx: CheckContext, test: TestCase, call?: HttpRequest): Judging<RouteChat> {
+  const routeAndChat = routeAndChatOf(ctx, test);
   if (routeAndChat === undefined)
-    return { result: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
+    return { result: needMissing('a model in a known grammar', `the model of ${test.route} is not a valid model name`) };
   const { chat, route } = routeAndChat;
-  const factors = yield* chatFactors(ctx, testCase, routeAndChat);
+  const factors = yield* chatFactors(ctx, test, routeAndChat);
   const { provider, candidates } = factors;
   const data = {
     kind: kindOf(chat.model),
     ...omitUndefined({ provider, candidates }),
-    ...(yield* respondersOf(ctx, testCase, chat)),
+    ...(yield* respondersOf(ctx, test, chat)),
   };
-  const sending: Attempt<HttpRequest> = call ? { kind: 'value', value: call } : yield* attempt(send(ctx, testCase, routeAndChat));
+  const sending: Attempt<HttpRequest> = call ? { kind: 'value', value: call } : yield* attempt(send(ctx, test, routeAndChat));
   if (sending.kind === 'ended') return { result: { ...withData<ChatKind>(sending.verdict, data), factors } };
   const request = sending.value;
   const sent = { question: request, observation: yield* observe(request) };
-  const destination = destinationOf(testCase);
+  const destination = destinationOf(test);
   const isStream = request.chat?.stream === true;
   const result = yield* sendAndJudgeChat(ctx, request, data, { ...DEFAULT_EXPECTATION, ...route.expect, streaming: isStream });
   // This reads MySQL and Redis, so that the diagnosis can later report why the provider is disabled and until when.
@@ -125,7 +120,7 @@ export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: Ht
   const response = httpResponseOf(sent.observation);
   const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result, response);
   if (roleResult !== undefined) return { result: { ...withData<ChatKind>(roleResult, data), factors }, sent };
-  const missingSettingResult = yield* missingSettingResultOfNodes(ctx, testCase, result);
+  const missingSettingResult = yield* missingSettingResultOfNodes(ctx, test, result);
   if (missingSettingResult !== undefined) return { result: { ...missingSettingResult, factors }, sent };
   const destinationLabel = destination.kind === 'node' ? destination.id : 'the balancer';
   const reason = `${route.id} as ${chat.identity.id} through ${destinationLabel}: ${result.reason}`;
@@ -135,4 +130,4 @@ export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: Ht
 const cacheKeyOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
 
 /** Sends and judges the chat of one route, by one identity, through one node or the balancer. All checks share the result. */
-export const judgeRouteChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = sharedAcrossCases(cacheKeyOf, judgeRouteCall);
+export const judgeRouteChat: (ctx: CheckContext, test: TestCase) => Judging<RouteChat> = sharedAcrossCases(cacheKeyOf, judgeRouteCall);

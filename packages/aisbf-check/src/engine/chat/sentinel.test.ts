@@ -98,7 +98,7 @@ describe('the endpoints through which a user calls a global route', () => {
   const ways = [GROUP, SECOND].map((model) => ({ path: '/api/u/admin/chat/completions', model }));
   const withWays = memoizePerObject((ctx: CheckContext): CheckContext => ({ ...ctx, contract: { ...ctx.contract, chatWays: () => ways } }));
   /** The route matrix with a contract that has 2 such endpoints. */
-  const twoWays: Check = { ...routeMatrix, judge: (testCase, ctx) => routeMatrix.judge(testCase, withWays(ctx)) };
+  const twoWays: Check = { ...routeMatrix, judge: (test, ctx) => routeMatrix.judge(test, withWays(ctx)) };
 
   it('are tried in order until one is not rejected, and the one that completed is kept', () => {
     const completion = answered(200, {

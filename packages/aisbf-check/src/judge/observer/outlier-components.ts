@@ -18,10 +18,10 @@ const MIN_FAILURES_IF_ALWAYS_LATE = 3;
 
 const NODE_PREFIX = 'node ';
 
-function componentsOf(testCase: JudgedCase, responses: Responses): readonly string[] {
-  const { test, factors, result } = testCase;
+function componentsOf(judged: JudgedCase, responses: Responses): readonly string[] {
+  const { test, factors, result } = judged;
   const provider = factors.provider ?? result.factors?.provider;
-  const firstRequest = observationsOf(testCase, responses)[0]?.question;
+  const firstRequest = observationsOf(judged, responses)[0]?.question;
   const requestKind = firstRequest?.kind;
   return [
     ...(factors.node === undefined ? [] : [`${NODE_PREFIX}${factors.node}`]),
@@ -33,7 +33,7 @@ function componentsOf(testCase: JudgedCase, responses: Responses): readonly stri
 
 /** Counts simultaneous failures as one, because a single pause delays every request in flight. */
 function countIndependentFailures(cases: readonly JudgedCase[], responses: Responses): number {
-  const firstRequests = cases.flatMap((testCase) => observationsOf(testCase, responses).slice(0, 1));
+  const firstRequests = cases.flatMap((judged) => observationsOf(judged, responses).slice(0, 1));
   return countSeparateIncidents(firstRequests.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs })));
 }
 
@@ -83,15 +83,15 @@ function isSlow(name: string, responses: Responses): boolean {
 interface TimedCases {
   readonly late: readonly JudgedCase[];
   readonly inTime: readonly JudgedCase[];
-  readonly involves: (testCase: JudgedCase, name: string) => boolean;
+  readonly involves: (judged: JudgedCase, name: string) => boolean;
   readonly responses: Responses;
 }
 
 /** Whether a component dropped a new connection, or was late so much more often than the others that this machine cannot be the reason. */
 function isOutlier(name: string, { late, inTime, involves, responses }: TimedCases): boolean {
-  const [lateHere, lateElsewhere] = partition(late, (testCase) => involves(testCase, name));
-  const inTimeHere = inTime.filter((testCase) => involves(testCase, name)).length;
-  if (lateHere.some((testCase) => observationsOf(testCase, responses).some(losesNewConnection))) return true;
+  const [lateHere, lateElsewhere] = partition(late, (judged) => involves(judged, name));
+  const inTimeHere = inTime.filter((judged) => involves(judged, name)).length;
+  if (lateHere.some((judged) => observationsOf(judged, responses).some(losesNewConnection))) return true;
   // By chance alone, the component's share of the failures would equal its share of the test cases.
   const shareOfCases = (lateHere.length + inTimeHere) / (late.length + inTime.length);
   const hasNothingToCompareWith = shareOfCases >= 1 || inTime.length === inTimeHere;
@@ -110,23 +110,23 @@ const MAX_ROUNDS = 20;
  * Each round picks the outlier with the most failures, and sets its failures aside. A provider is then not blamed for a node that hangs.
  */
 export function outlierComponents(late: readonly JudgedCase[], inTime: readonly JudgedCase[], responses: Responses): ReadonlySet<string> {
-  const componentsByCase = new Map([...late, ...inTime].map((testCase) => [testCase, componentsOf(testCase, responses)]));
-  const involves = (testCase: JudgedCase, name: string): boolean => componentsByCase.get(testCase)?.includes(name) === true;
-  const candidates = new Set(late.flatMap((testCase) => componentsByCase.get(testCase) ?? []));
+  const componentsByCase = new Map([...late, ...inTime].map((judged) => [judged, componentsOf(judged, responses)]));
+  const involves = (judged: JudgedCase, name: string): boolean => componentsByCase.get(judged)?.includes(name) === true;
+  const candidates = new Set(late.flatMap((judged) => componentsByCase.get(judged) ?? []));
   const unresponsive = unresponsiveTargets(responses);
   const down = nodesThatWereDown(responses);
   const outliers = new Set([...candidates].filter((name) => isSlow(name, responses) || unresponsive.has(name) || down.has(name)));
-  const involvesOutlier = (testCase: JudgedCase): boolean => componentsByCase.get(testCase)?.some((name) => outliers.has(name)) === true;
+  const involvesOutlier = (judged: JudgedCase): boolean => componentsByCase.get(judged)?.some((name) => outliers.has(name)) === true;
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
-    const unexplained = late.filter((testCase) => !involvesOutlier(testCase));
+    const unexplained = late.filter((judged) => !involvesOutlier(judged));
     const remainingCases: TimedCases = { late: unexplained, inTime, involves, responses };
     const newOutliers = [...candidates].filter((name) => !outliers.has(name) && isOutlier(name, remainingCases));
-    const worst = maxBy(newOutliers, (name) => unexplained.filter((testCase) => involves(testCase, name)).length);
+    const worst = maxBy(newOutliers, (name) => unexplained.filter((judged) => involves(judged, name)).length);
     if (worst === undefined) break;
     outliers.add(worst);
   }
   return outliers;
 }
 
-export const involvesAnyComponent = (testCase: JudgedCase, names: ReadonlySet<string>, responses: Responses): boolean =>
-  componentsOf(testCase, responses).some((name) => names.has(name));
+export const involvesAnyComponent = (judged: JudgedCase, names: ReadonlySet<string>, responses: Responses): boolean =>
+  componentsOf(judged, responses).some((name) => names.has(name));

@@ -11,21 +11,20 @@ export const observationsOf = ({ result }: JudgedCase, observationsByKey: Respon
   result.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
 /** True if the test case failed, but has no result because this machine was too busy. */
-export const wasWithdrawn = (testCase: JudgedCase): boolean =>
-  hasCode(testCase, 'observer-failed') && dataFieldIs(testCase, 'because', 'busy');
+export const wasWithdrawn = (judged: JudgedCase): boolean => hasCode(judged, 'observer-failed') && dataFieldIs(judged, 'because', 'busy');
 
-export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
+export const failedOnlyByTiming = (judged: JudgedCase): boolean => failedWith(judged, ...TIMING_CODES);
 
 /**
  * True if the failure may only mean that the machine running this tool was slow. That applies to a late response, a dropped connection, and
  * a timeout of MySQL or Redis. It does not apply to an error status, a refused connection or wrong content.
  */
-export function isTimingFailure(testCase: JudgedCase): boolean {
-  const { status, data } = testCase.result;
-  if (hasCode(testCase, 'store-unreachable')) return data['class'] === 'store-timeout';
+export function isTimingFailure(judged: JudgedCase): boolean {
+  const { status, data } = judged.result;
+  if (hasCode(judged, 'store-unreachable')) return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;
-  if (failedOnlyByTiming(testCase)) return true;
-  if (hasCode(testCase, 'no-answer')) return isLostConnection(String(data['class']));
+  if (failedOnlyByTiming(judged)) return true;
+  if (hasCode(judged, 'no-answer')) return isLostConnection(String(data['class']));
   // `statuses` counts the failed requests through the balancer, by HTTP status or by kind of network error.
-  return hasCode(testCase, 'balancer-failed') && Object.keys(dataObject(testCase, 'statuses')).every(isLostConnection);
+  return hasCode(judged, 'balancer-failed') && Object.keys(dataObject(judged, 'statuses')).every(isLostConnection);
 }

@@ -27,15 +27,15 @@ function providersOfOtherFindings(findings: readonly Finding[], fingerprint: str
 export function differencesOfRun({ view, findings, causes }: DiagnosedRun, { tests, exitCode }: Settlement): readonly Difference[] {
   if (exitCode === 0) return [];
   const unwaived = new Set(findings.filter(({ waived }) => waived === null).map(fingerprintOf));
-  const explanations = tests.flatMap(({ testCase, standing }) => {
-    const fingerprints = isPassedCase(testCase) ? [] : (causes.get(testCase.id) ?? []).map(fingerprintOf);
+  const explanations = tests.flatMap(({ judged, standing }) => {
+    const fingerprints = isPassedCase(judged) ? [] : (causes.get(judged.id) ?? []).map(fingerprintOf);
     // Only an inconclusive run has a headline. In a failed run, a test without a result is an effect of a finding.
     const owners = exitCode === 2 && blocksRun(standing) ? [HEADLINE, ...fingerprints] : fingerprints;
-    return owners.map((owner) => ({ owner, testCase }));
+    return owners.map((owner) => ({ owner, judged }));
   });
   const byOwner = mapByKnownKey(explanations, ({ owner }) => owner);
   const failures = [HEADLINE, ...unwaived].flatMap((owner) => {
-    const explained = byOwner.get(owner)?.map(({ testCase }) => testCase);
+    const explained = byOwner.get(owner)?.map(({ judged }) => judged);
     return explained === undefined
       ? []
       : { finding: owner === HEADLINE ? null : owner, tests: explained, otherProviders: providersOfOtherFindings(findings, owner) };

@@ -26,9 +26,7 @@ function rowOf(judged: JudgedCase): Markup {
 }
 
 export function nodeDifferencesSection(view: RunView): Markup {
-  const cases = view.cases.filter(
-    (testCase) => failedWith(testCase, 'differs', 'not-as-declared') && dataStrings(testCase, 'diff').length > 0,
-  );
+  const cases = view.cases.filter((judged) => failedWith(judged, 'differs', 'not-as-declared') && dataStrings(judged, 'diff').length > 0);
   if (cases.length === 0) return EMPTY_MARKUP;
   const diffLegend = html`<span class="fail">- missing</span>, <span class="added">+ added</span>, <span class="unknown">~ changed</span>`;
   const headerRow = html`<tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col">${diffLegend}</th></tr>`;

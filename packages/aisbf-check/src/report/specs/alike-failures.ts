@@ -15,9 +15,9 @@ export interface AlikeFailures {
 const FIRST_ERROR_STATUS = 300;
 
 /** Tests fail alike if they get the same error, or if their responses miss the same expectation. */
-export function failureKindOf(testCase: JudgedCase, view: RunView): string {
-  const { status, reason, evidence } = testCase.result;
-  const { expected, received } = valuesOf(testCase, view);
+export function failureKindOf(judged: JudgedCase, view: RunView): string {
+  const { status, reason, evidence } = judged.result;
+  const { expected, received } = valuesOf(judged, view);
   const observation = view.responses.get(evidence[0] ?? '');
   const isError = observation?.outcome.kind === 'unanswered' || (httpResponseOf(observation)?.status ?? 0) >= FIRST_ERROR_STATUS;
   return `${status} ${(isError ? received : expected) ?? reason}`;
@@ -32,7 +32,7 @@ function splitByCause(ofKind: readonly SpecFailure[], view: RunView): readonly A
   const failuresByExample = new Map<SpecFailure, SpecFailure[]>();
   for (const failure of ofKind) {
     const nodes = sortedKey(failure.cases.flatMap(({ test }) => test.node ?? []));
-    const responses = sortedKey(failure.cases.map((testCase) => valuesOf(testCase, view).received));
+    const responses = sortedKey(failure.cases.map((judged) => valuesOf(judged, view).received));
     const example = exampleByNodes.get(nodes) ?? exampleByResponses.get(responses);
     if (example === undefined) {
       exampleByNodes.set(nodes, failure);

@@ -7,9 +7,9 @@ import { evaluateStatusOf, incompleteResponse } from '../../specs/expect/status.
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { hasSpecResult } from './spec-cases.js';
 
-function unmetExpectation(testCase: JudgedCase): Mismatch | undefined {
-  const { unmet, expected, max, ms, tokens } = testCase.result.data;
-  const received = dataString(testCase, 'received') ?? '';
+function unmetExpectation(judged: JudgedCase): Mismatch | undefined {
+  const { unmet, expected, max, ms, tokens } = judged.result.data;
+  const received = dataString(judged, 'received') ?? '';
   if (unmet === 'content') return mismatch(`the content to match ${expected}`, received);
   if (unmet === 'schema') return mismatch(`a response of the schema ${expected}`, received);
   if (typeof max !== 'number') return undefined;
@@ -38,7 +38,7 @@ export function shortFormMismatch(judged: JudgedCase, view: RunView): Mismatch |
 }
 
 /** Returns the sentence that reports show for a test that did not pass. */
-export function reasonOf(testCase: JudgedCase, view: RunView): string {
-  const found = shortFormMismatch(testCase, view);
-  return found === undefined ? testCase.result.reason : `expected ${found.expected}, got ${found.received}`;
+export function reasonOf(judged: JudgedCase, view: RunView): string {
+  const found = shortFormMismatch(judged, view);
+  return found === undefined ? judged.result.reason : `expected ${found.expected}, got ${found.received}`;
 }

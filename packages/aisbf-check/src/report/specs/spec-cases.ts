@@ -52,7 +52,7 @@ const NO_SPEC = '';
 export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   if (all.length === 0) return [];
-  const byName = mapByKnownKey(view.cases, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
+  const byName = mapByKnownKey(view.cases, (judged) => specOrShortFormOf(judged, view)?.name ?? NO_SPEC);
   return all.flatMap((spec) => {
     const cases = byName.get(spec.name);
     return cases === undefined ? [] : [{ spec, cases }];

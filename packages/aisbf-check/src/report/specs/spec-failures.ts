@@ -69,11 +69,11 @@ function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: numbe
   return safeRerunCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.test.check] });
 }
 
-export const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.result);
+export const valuesOf = (judged: JudgedCase, view: RunView) => shortFormMismatch(judged, view) ?? specDataOf(judged.result);
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
 function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDetails['fields'] {
-  const byValue = [...mapByKnownKey(cases, (testCase) => valuesOf(testCase, view).received ?? '')].filter(([value]) => value !== '');
+  const byValue = [...mapByKnownKey(cases, (judged) => valuesOf(judged, view).received ?? '')].filter(([value]) => value !== '');
   return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, group]) => {
     const text = oneLine(value, MAX_TEXT_LENGTH);
     return ['received', byValue.length === 1 ? text : `${text} (${targetsOf(group)})`];
@@ -82,16 +82,16 @@ function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDet
 
 /** Returns the further expectations that these chats missed, and their replies. A field that is not true of all names its targets. */
 export function chatFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
-  const entries = cases.filter(hasSpecResult).flatMap((testCase) => {
-    const { otherMismatches = [], reply } = testCase.result.data;
+  const entries = cases.filter(hasSpecResult).flatMap((judged) => {
+    const { otherMismatches = [], reply } = judged.result.data;
     return [
       ...otherMismatches.map(({ expected, received }) => ({
-        testCase,
+        judged,
         label: 'also',
         key: expected,
         text: `expected ${expected}, got ${received}`,
       })),
-      ...(reply === undefined ? [] : [{ testCase, label: 'reply', key: reply, text: reply }]),
+      ...(reply === undefined ? [] : [{ judged, label: 'reply', key: reply, text: reply }]),
     ];
   });
   const fieldsWith = (wanted: string): FailureDetails['fields'] =>
@@ -99,7 +99,7 @@ export function chatFields(cases: readonly JudgedCase[]): FailureDetails['fields
       entries.filter(({ label }) => label === wanted),
       ({ key }) => key,
     ).map(({ label, text }) => {
-      const group = entries.filter((entry) => entry.text === text).map(({ testCase }) => testCase);
+      const group = entries.filter((entry) => entry.text === text).map(({ judged }) => judged);
       return [label, `${oneLine(text, MAX_TEXT_LENGTH)}${group.length === cases.length ? '' : ` (${targetsOf(group)})`}`];
     });
   return [...fieldsWith('also'), ...fieldsWith('reply').slice(0, MAX_RECEIVED_VALUES)];
@@ -144,10 +144,10 @@ export function failureDetails(
   };
 }
 
-export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails | undefined {
-  const { status } = testCase.result;
-  const spec = status === 'fail' || status === 'unknown' ? specOrShortFormOf(testCase, view) : undefined;
-  return spec && failureDetails({ spec, first: testCase, cases: [testCase] }, view);
+export function caseFailure(judged: JudgedCase, view: RunView): FailureDetails | undefined {
+  const { status } = judged.result;
+  const spec = status === 'fail' || status === 'unknown' ? specOrShortFormOf(judged, view) : undefined;
+  return spec && failureDetails({ spec, first: judged, cases: [judged] }, view);
 }
 
 export const failureText = ({ position, frame, fields, command }: FailureDetails): string =>

@@ -89,6 +89,6 @@ export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
     tags: spec.tags,
     severity: spec.severity,
     status: mergeStatuses(cases.map(({ result }) => result.status)) ?? 'not-applicable',
-    tests: cases.map((testCase) => testSummary(spec, testCase, view)),
+    tests: cases.map((judged) => testSummary(spec, judged, view)),
     ...listedIfAny(warningsOfSpec(spec, cases)),
   }));

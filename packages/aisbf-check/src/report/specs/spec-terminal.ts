@@ -132,10 +132,10 @@ export function renderFailureBlock(block: AlikeFailures, { view, style, width }:
   const labelled = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${text}`;
   const field = (label: string, text: string): string => labelled(label, wrap(text, width, LABEL_WIDTH + 2));
   const responses = differences.flatMap((difference) => difference.responses);
-  const isCompared = (testCase: JudgedCase): boolean =>
-    responses.some(({ error }) => error !== undefined && valuesOf(testCase, view).received?.endsWith(error));
-  const isQuoted = (testCase: JudgedCase): boolean => findings.some(({ evidence }) => evidence.quote === failureFact(testCase));
-  const isResponseShown = example.cases.every((testCase) => isQuoted(testCase) || isCompared(testCase));
+  const isCompared = (judged: JudgedCase): boolean =>
+    responses.some(({ error }) => error !== undefined && valuesOf(judged, view).received?.endsWith(error));
+  const isQuoted = (judged: JudgedCase): boolean => findings.some(({ evidence }) => evidence.quote === failureFact(judged));
+  const isResponseShown = example.cases.every((judged) => isQuoted(judged) || isCompared(judged));
   const isCommandNeeded = !isResponseShown || findings.every(({ next }) => next === '');
   const otherNames = namesIn(block).slice(1);
   const heading = `${style.bold(oneLine(example.spec.name))}${targets === '' ? '' : ` > ${targets}`}`;

@@ -145,7 +145,7 @@ test('JUnit has a readable name, the file, the line and the time', async () => {
 });
 
 test('Allure has a readable name, the file, the line and the time', () => {
-  const [, , , failed] = failing.map((testCase) => allureCase(testCase, { ...red, checks: [] }));
+  const [, , , failed] = failing.map((judged) => allureCase(judged, { ...red, checks: [] }));
   expect(failed).toMatchObject({
     name: 'the version is shown > on n2 as ops',
     trace: expect.stringMatching(/^specs\/app\.yaml:4:22\n.*curl /s),

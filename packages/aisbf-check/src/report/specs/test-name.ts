@@ -15,7 +15,7 @@ export function targetText({ node, entry, identity, vantage }: NamedTest): strin
   return [target && `on ${target}`, identity && `as ${identity}`, vantage && `from ${vantage}`].filter(Boolean).join(' ');
 }
 
-export const specTestName = (testCase: NamedTest): string => [testCase.part, targetText(testCase)].filter(Boolean).join(' > ');
+export const specTestName = (test: NamedTest): string => [test.part, targetText(test)].filter(Boolean).join(' > ');
 
 type NamedCase = NamedTest & { readonly check: string; readonly route?: string | undefined };
 
@@ -28,10 +28,10 @@ const PART_SUBJECTS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Names a test of a spec or of a check, such as `route-matrix > route "chat" on aisbf-1 as shop`. */
-export function testName(testCase: NamedCase, checkTitle = testCase.check): string {
-  if (testCase.check === SPECS_CHECK) return specTestName(testCase);
-  const { check, route } = testCase;
-  const part = PART_SUBJECTS.get(`${check}/${testCase.part}`) ?? testCase.part;
-  const details = [route && `route "${route}"`, targetText(testCase), part && `(${part})`].filter(Boolean).join(' ');
+export function testName(test: NamedCase, checkTitle = test.check): string {
+  if (test.check === SPECS_CHECK) return specTestName(test);
+  const { check, route } = test;
+  const part = PART_SUBJECTS.get(`${check}/${test.part}`) ?? test.part;
+  const details = [route && `route "${route}"`, targetText(test), part && `(${part})`].filter(Boolean).join(' ');
   return [checkTitle, details].filter(Boolean).join(' > ');
 }

@@ -18,7 +18,7 @@ export const MIN_SLOW_PERIOD_MS = 2000;
 /** One failed test case shows no pattern, so a repeated failure needs this many. */
 const MIN_REPEATED_CASES = 2;
 
-const hasLostResponse = (testCase: JudgedCase): boolean => isTimingFailure(testCase) && !failedOnlyByTiming(testCase);
+const hasLostResponse = (judged: JudgedCase): boolean => isTimingFailure(judged) && !failedOnlyByTiming(judged);
 
 export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number {
   const support = supportOf(cause, evidence);
@@ -92,11 +92,10 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   if (awaitsCache(cause.finding, evidence) && !hasRedisKeptKeys(view, cause)) return false;
   const explained = new Set(cause.cases);
   if ([...failed].some((id) => !explained.has(id))) return false;
-  const hasSlowReads = (testCase: JudgedCase): boolean =>
-    isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, view.responses));
+  const hasSlowReads = (judged: JudgedCase): boolean =>
+    isTimingFailure(judged) && areSustainedReads(observationsOf(judged, view.responses));
   // An unfinished test case counts only if its reads were slow. A slow chat must first be repeated, because the provider may have had a cold start.
-  const hasReliablyFailed = (testCase: JudgedCase): boolean =>
-    failed.has(testCase.id) && (ended.has(testCase.id) || hasSlowReads(testCase));
+  const hasReliablyFailed = (judged: JudgedCase): boolean => failed.has(judged.id) && (ended.has(judged.id) || hasSlowReads(judged));
   const decisive = decisiveCases(view, cause);
   return decisive.length > 0 && decisive.every(hasReliablyFailed);
 }
@@ -127,7 +126,7 @@ function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
   const response = lastReading?.outcome.kind === 'answered' ? lastReading.outcome.answer : undefined;
   const monitorResult = response?.kind === 'redis' ? response.watch : undefined;
   if (lastReading === undefined || monitorResult === undefined) return false;
-  const probes = decisiveCases(view, cause).flatMap((testCase) => observationsOf(testCase, view.responses));
+  const probes = decisiveCases(view, cause).flatMap((judged) => observationsOf(judged, view.responses));
   const { canaries, writes } = monitorResult;
   const isIntact = canaries.written > 0 && canaries.gone === 0 && writes.refused === 0 && monitorResult.lost.times === 0;
   return isIntact && probes.every(({ atMs }) => atMs <= lastReading.atMs);

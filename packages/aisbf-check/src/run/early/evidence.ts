@@ -32,7 +32,7 @@ export interface InterimEvidence {
 
 const testKeyOf = ({ test: { check, part, route, entry } }: JudgedCase): string => JSON.stringify([check, part, route, entry]);
 
-const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.result.status === 'fail' && !isTimingFailure(testCase);
+const hasWrongResponse = (judged: JudgedCase): boolean => judged.result.status === 'fail' && !isTimingFailure(judged);
 
 const idsOf = (cases: readonly JudgedCase[]): ReadonlySet<CaseId> => new Set(cases.map(({ id }) => id));
 
@@ -54,11 +54,11 @@ export function collectEvidence(view: RunView, { results, isIdle }: RunSnapshot,
       const { missing } = replay(judgeCase(check, test, ctx), responses, notSentPlaceholder);
       return missing === 0;
     });
-  const isSettled = (testCase: JudgedCase): boolean => {
-    const { status } = testCase.result;
+  const isSettled = (judged: JudgedCase): boolean => {
+    const { status } = judged.result;
     const isFailedOrInconclusive = status === 'fail' || status === 'unknown';
-    if (!isFailedOrInconclusive || incompleteTests.has(testKeyOf(testCase))) return false;
-    return results.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
+    if (!isFailedOrInconclusive || incompleteTests.has(testKeyOf(judged))) return false;
+    return results.has(judged.id) || (hasWrongResponse(judged) && hasAllResponses(judged));
   };
   const settled = cases.filter(isSettled);
   const openChecks = new Set(openCases.map(({ test }) => test.check));

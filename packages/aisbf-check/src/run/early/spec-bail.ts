@@ -21,10 +21,10 @@ interface BailOptions extends Pick<RunChecksOptions, 'failOn' | 'baseline' | 'no
   readonly maxFailedTests?: number | undefined;
 }
 
-const isWrongReply = (testCase: JudgedCase, { responses }: RunView): boolean =>
-  hasCode(testCase, 'unmet-expectation') &&
-  testCase.result.data['status'] === 200 &&
-  observationsOf(testCase, responses).some(({ question }) => question.kind === 'http' && question.chat !== undefined);
+const isWrongReply = (judged: JudgedCase, { responses }: RunView): boolean =>
+  hasCode(judged, 'unmet-expectation') &&
+  judged.result.data['status'] === 200 &&
+  observationsOf(judged, responses).some(({ question }) => question.kind === 'http' && question.chat !== undefined);
 
 /** Whether the waived finding, which the run has not made yet, could turn out to be the cause of this failure. */
 function mayCover({ specs, culprits }: Waiver, judged: JudgedCase, view: RunView): boolean {
@@ -64,10 +64,10 @@ export class SpecBail implements RunSnapshotReader {
     const ids = this.#failures().map(caseId);
     this.#inspectedFailures = ids.length;
     const run = assessWith(record, this.checks, { now, failOn, baseline }, results);
-    const final = casesWithIds(run.view, ids).filter((testCase) => this.#hasFailedForGood(testCase, run, now));
+    const final = casesWithIds(run.view, ids).filter((judged) => this.#hasFailedForGood(judged, run, now));
     if (final.length < maxFailedTests) return undefined;
     const allFailed = [...this.tally.specs.values()].flatMap(({ failed }) => failed);
-    const causes = new Set(allFailed.flatMap((testCase) => run.causes.get(caseId(testCase)) ?? []).map(fingerprintOf));
+    const causes = new Set(allFailed.flatMap((test) => run.causes.get(caseId(test)) ?? []).map(fingerprintOf));
     this.endedWith = run.document.findings.map(fingerprintOf).filter((finding) => causes.has(finding) || this.certain.has(finding));
     return maxFailedTests === 1 ? 'at the first failed spec' : `after ${final.length} failed tests`;
   }
@@ -79,8 +79,8 @@ export class SpecBail implements RunSnapshotReader {
     return [...this.tally.specs.values()].filter(counts).flatMap(({ failed }) => failed);
   }
 
-  #hasFailedForGood(testCase: JudgedCase, { view, document, causes, standings }: Assessment, now: Date): boolean {
-    const { id, test } = testCase;
+  #hasFailedForGood(judged: JudgedCase, { view, document, causes, standings }: Assessment, now: Date): boolean {
+    const { id, test } = judged;
     const { failOn, baseline } = this.options;
     if (standings?.get(id) !== 'failed' || !causes.get(id)?.some((finding) => failsRun(finding, failOn))) return false;
     // The whole run may give the failure another cause, which the baseline or a waiver knows.
@@ -89,6 +89,6 @@ export class SpecBail implements RunSnapshotReader {
     );
     const isPending = (waiver: Waiver): boolean =>
       !isExpired(waiver, now) && !document.findings.some((finding) => isAbout(waiver, finding));
-    return !mayBeKnown && !view.ctx.cluster.waivers.some((waiver) => isPending(waiver) && mayCover(waiver, testCase, view));
+    return !mayBeKnown && !view.ctx.cluster.waivers.some((waiver) => isPending(waiver) && mayCover(waiver, judged, view));
   }
 }

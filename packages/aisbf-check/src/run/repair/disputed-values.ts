@@ -43,7 +43,7 @@ function valuesOf(view: RunView, testCases: readonly JudgedCase[]): readonly Dis
 export const oddValuesOf = (finding: Finding, view: RunView, testCases: readonly JudgedCase[]): readonly DisputedValue[] =>
   valuesOf(
     view,
-    testCases.filter((testCase) => isOdd(testCase, finding)),
+    testCases.filter((judged) => isOdd(judged, finding)),
   );
 
 /** Returns the values with which nodes passed a comparison, although other nodes differ. */

@@ -24,12 +24,12 @@ function distinct(members: readonly MemberInTest[]): readonly MemberInTest[] {
   return sortBy(uniqBy(members, keyOf), [keyOf]);
 }
 
-const membersIn = (view: RunView, tests: readonly JudgedCase[], namesIn: (test: JudgedCase) => readonly string[]) =>
+const membersIn = (view: RunView, tests: readonly JudgedCase[], namesIn: (judged: JudgedCase) => readonly string[]) =>
   distinct(tests.flatMap((judged) => namesIn(judged).map((member) => ({ test: testNameOf(view, judged.test), member }))));
 
-function wrongMembersIn(test: JudgedCase): readonly string[] {
-  const named = dataStrings(test, 'wrongMembers');
-  return named.length === 0 && isWrongReply(test.result) && test.factors.candidates !== undefined ? [UNNAMED_MEMBER] : named;
+function wrongMembersIn(judged: JudgedCase): readonly string[] {
+  const named = dataStrings(judged, 'wrongMembers');
+  return named.length === 0 && isWrongReply(judged.result) && judged.factors.candidates !== undefined ? [UNNAMED_MEMBER] : named;
 }
 
 /** Returns the members whose chat gave a finding, with a wrong reply or an error. */
@@ -44,19 +44,19 @@ export function failedMembersOf(finding: Finding, view: RunView, cases: readonly
 /** With these reasons, a member has replied and met all that a direct chat can show. No later run could prove more. */
 const LIMITS_OF_DIRECT_CHAT: readonly WhyUntested[] = ['stream', 'route-settings'];
 
-const membersWithGoodReply = (test: JudgedCase): readonly string[] =>
-  LIMITS_OF_DIRECT_CHAT.some((why) => why === dataString(test, 'whyUntested')) ? dataStrings(test, 'untestedMembers') : [];
+const membersWithGoodReply = (judged: JudgedCase): readonly string[] =>
+  LIMITS_OF_DIRECT_CHAT.some((why) => why === dataString(judged, 'whyUntested')) ? dataStrings(judged, 'untestedMembers') : [];
 
 /** Returns the members that take turns in a passed test, and gave no right reply in any of its test cases. */
 export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
   const passed = view.cases.filter(isPassedCase);
-  const right = membersIn(view, passed, (test) => dataStrings(test, 'rightMembers'));
-  const unproven = membersIn(view, passed, (test) => {
+  const right = membersIn(view, passed, (judged) => dataStrings(judged, 'rightMembers'));
+  const unproven = membersIn(view, passed, (judged) => {
     // A member without models is untested in every run, and has hidden no other member.
-    const isUnlisted = (dataString(test, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in test.result.data);
+    const isUnlisted = (dataString(judged, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in judged.result.data);
     if (isUnlisted) return [ANY_MEMBER];
-    const skippedTurns = dataFieldIs(test, 'whyUntested', 'budget', 'time') ? [UNNAMED_MEMBER] : [];
-    return [...difference(dataStrings(test, 'unprovenMembers'), membersWithGoodReply(test)), ...skippedTurns];
+    const skippedTurns = dataFieldIs(judged, 'whyUntested', 'budget', 'time') ? [UNNAMED_MEMBER] : [];
+    return [...difference(dataStrings(judged, 'unprovenMembers'), membersWithGoodReply(judged)), ...skippedTurns];
   });
   return unproven.filter(({ test, member }) => !right.some((one) => one.test === test && (member === ANY_MEMBER || one.member === member)));
 }

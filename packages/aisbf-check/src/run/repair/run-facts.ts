@@ -97,7 +97,7 @@ export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts 
     nodes: uniq(compact(cases.map(({ node }) => node))),
     identities: uniq(compact(cases.map(({ identity }) => identity))),
     ...(soleUsers.length > 0 && { soleUsers }),
-    specs: uniq(compact(cases.map((testCase) => declaredSpecNameOf(run.view.ctx.cluster, testCase)))),
+    specs: uniq(compact(cases.map((test) => declaredSpecNameOf(run.view.ctx.cluster, test)))),
     ...(oddValues.length > 0 && { oddValues }),
     ...(failedMembers.length > 0 && { failedMembers }),
     ...(providerErrors.length > 0 && { providerErrors }),

@@ -59,6 +59,6 @@ test.for<readonly [string, readonly (readonly [Bearer, Outcome])[], readonly str
     ]),
   );
   const anyCase = view.cases[0] ?? expect.unreachable();
-  const testCase = { ...anyCase, test: { check: 'node-health' }, result: { ...anyCase.result, evidence: [...observations.keys()] } };
-  expect(soleUsersOf([testCase], { ...view, responses: { ...view.responses, get: (key) => observations.get(key) } })).toEqual(users);
+  const judged = { ...anyCase, test: { check: 'node-health' }, result: { ...anyCase.result, evidence: [...observations.keys()] } };
+  expect(soleUsersOf([judged], { ...view, responses: { ...view.responses, get: (key) => observations.get(key) } })).toEqual(users);
 });

@@ -10,8 +10,8 @@ const hasFailed = ({ outcome }: Observation): boolean =>
   outcome.kind === 'unanswered' || (outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status >= 400);
 
 /** Successful requests in the evidence are controls. If none failed, as with a slow response, the first one decided the result. */
-function decisiveRequestsOf(testCase: JudgedCase, { responses }: RunView): readonly Observation[] {
-  const evidence = observationsOf(testCase, responses);
+function decisiveRequestsOf(judged: JudgedCase, { responses }: RunView): readonly Observation[] {
+  const evidence = observationsOf(judged, responses);
   return evidence.some(hasFailed) ? evidence.filter(hasFailed) : evidence.slice(0, 1);
 }
 
@@ -26,6 +26,6 @@ function userOf({ question, outcome }: Observation, { ctx }: RunView): string | 
  * It reads the requests, because a check such as `node-health` sends those of a user from test cases that name no identity.
  */
 export function soleUsersOf(cases: readonly JudgedCase[], view: RunView): readonly string[] {
-  const users = cases.flatMap((testCase) => decisiveRequestsOf(testCase, view)).map((observation) => userOf(observation, view));
+  const users = cases.flatMap((judged) => decisiveRequestsOf(judged, view)).map((observation) => userOf(observation, view));
   return users.includes(undefined) ? [] : uniq(compact(users));
 }

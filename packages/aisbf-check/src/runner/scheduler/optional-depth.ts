@@ -24,18 +24,18 @@ export class OptionalDepth {
     readonly ledgers: Ledgers,
     readonly signal: AbortSignal,
     readonly timeoutMs: number | undefined,
-    readonly isRequired: (testCase: TestCase) => boolean,
+    readonly isRequired: (test: TestCase) => boolean,
   ) {}
 
-  *track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
-    const isRequired = this.isRequired(testCase);
+  *track<T>(test: TestCase, generator: Judging<T>): Judging<T> {
+    const isRequired = this.isRequired(test);
     let step = generator.next();
     while (step.done !== true) {
       if (isRequired) this.#require(step.value);
       step = generator.next(yield step.value);
     }
     // A test case that still waits at the time-out may have met a hang, so it stays without a result.
-    if (this.#hasGivenWay && !isRequired && !this.signal.aborted) this.cutShort.add(caseId(testCase));
+    if (this.#hasGivenWay && !isRequired && !this.signal.aborted) this.cutShort.add(caseId(test));
     return step.value;
   }
 

@@ -29,7 +29,7 @@ const casesOf = ({ cases }: Plan, check: string): readonly TestCase[] => cases.f
 const directIn = (plan: Plan, check = 'route-matrix'): readonly TestCase[] =>
   casesOf(plan, check).filter(({ entry }) => entry === 'direct');
 const pairs = (cases: readonly TestCase[], ...[one, other]: readonly ['node' | 'route', 'route' | 'identity']): number =>
-  new Set(cases.map((testCase) => `${testCase[one]} ${testCase[other]}`)).size;
+  new Set(cases.map((test) => `${test[one]} ${test[other]}`)).size;
 
 describe('with a budget that is too small for every identity on every node', () => {
   const plan = planOf(5, 8, { budget: { completions: 200 } });
@@ -50,7 +50,7 @@ describe('with a budget that is too small for every identity on every node', () 
   });
 
   it('the limits of routes are tested with the same chats', () => {
-    const ids = (check: string) => directIn(plan, check).map((testCase) => caseId({ ...testCase, check: '' }));
+    const ids = (check: string) => directIn(plan, check).map((test) => caseId({ ...test, check: '' }));
     expect(ids('latency')).toEqual(ids('route-matrix'));
   });
 

@@ -24,11 +24,11 @@ function resultLines(name: string, { planned, passed, failed }: CaseGroup): read
 const TEST_FACTORS = ['node', 'identity', 'route', 'entry'] as const;
 
 /** Only the diagnosis at the end assigns each failure to its cause. Until then, an error stands for the tests that involve its suspects. */
-function mayExplain({ severity, culprits }: Finding, testCase: TestCase): boolean {
+function mayExplain({ severity, culprits }: Finding, test: TestCase): boolean {
   if (severity === 'warning') return false;
   return TEST_FACTORS.every((kind) => {
     const suspects = culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
-    const name = testCase[kind];
+    const name = test[kind];
     return name === undefined || suspects.length === 0 || suspects.includes(name);
   });
 }
@@ -96,7 +96,7 @@ export class RunUpdates implements Disposable {
     this.send({ kind: 'count', text: this.#paceWait === undefined ? count : `${count} · ${this.#paceWait}` });
     for (const [name, { failed }] of specs) {
       if (this.#announcedSpecs.has(name)) continue;
-      const unexplained = failed.find((testCase) => !this.progress.announcedFindings.some((cause) => mayExplain(cause, testCase)));
+      const unexplained = failed.find((test) => !this.progress.announcedFindings.some((cause) => mayExplain(cause, test)));
       if (unexplained === undefined) continue;
       this.#announcedSpecs.add(name);
       this.#announcements.push(terminalText(oneLine(`so far: "${name}" failed ${targetText(unexplained)}`.trimEnd())));

@@ -51,21 +51,21 @@ export const matchesName = ({ namePattern }: Pick<SelectedFile, 'namePattern'>, 
 /** Several checks test the same route. To keep the test names distinct, the names for these checks begin with the check's id. */
 const CHECKS_NAMED_IN_TESTS = ['latency', 'cost', 'streaming'];
 
-function testName(testCase: TestCase, spec: NamedSpec): string {
-  const { check } = testCase;
-  const name = specTestName(testCase, spec);
+function testName(test: TestCase, spec: NamedSpec): string {
+  const { check } = test;
+  const name = specTestName(test, spec);
   if (!CHECKS_NAMED_IN_TESTS.includes(check)) return name;
-  return testCase.part === undefined ? `${check} ${name}` : `${check} (${testCase.part}) ${name}`;
+  return test.part === undefined ? `${check} ${name}` : `${check} (${test.part}) ${name}`;
 }
 
 /** A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */
 export function listSpecs(clusterAndChecks: Subject, declaringFile: string): readonly ListedSpec[] {
   const { cluster } = clusterAndChecks;
-  const casesByName = mapByKnownKey(casesOf(clusterAndChecks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
+  const casesByName = mapByKnownKey(casesOf(clusterAndChecks), (test) => declaredSpecNameOf(cluster, test) ?? '');
   const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
   const nameAndTests = (name: string, spec: NamedSpec) => ({
     name: terminalText(name),
-    tests: (casesByName.get(name) ?? []).map((testCase) => ({ id: caseId(testCase), name: testName(testCase, spec) })),
+    tests: (casesByName.get(name) ?? []).map((test) => ({ id: caseId(test), name: testName(test, spec) })),
   });
   const listShortForm = (kind: ListedSpec['kind'], name: string, identities: readonly string[]) => ({
     ...nameAndTests(name, { identities }),

@@ -38,7 +38,7 @@ export function similarLines(setup: Setup): readonly string[] {
 }
 
 export const lostToolsLines = ({ view }: Pick<Attempt, 'view'>): readonly string[] =>
-  view?.cases.some((testCase) => lostItsTools(view, testCase))
+  view?.cases.some((judged) => lostItsTools(view, judged))
     ? ['the chat reaches a provider of the type ollama, to which nodes pass no tools']
     : [];
 
@@ -46,8 +46,8 @@ export const lostToolsLines = ({ view }: Pick<Attempt, 'view'>): readonly string
 function rejectionStatuses({ view }: Pick<Attempt, 'view'>): readonly number[] {
   const statuses = (view?.cases ?? [])
     .filter(({ result }) => result.status === 'fail')
-    .map((testCase) => {
-      const observation = view && decisiveObservation(view, testCase);
+    .map((judged) => {
+      const observation = view && decisiveObservation(view, judged);
       const { status = 0, author } = observation === undefined ? {} : readingOf(observation);
       return author === 'node' && status >= 400 ? status : undefined;
     });

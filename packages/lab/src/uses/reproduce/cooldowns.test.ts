@@ -40,5 +40,5 @@ describe.each([
 test("a test that met the run's own cooldown counts as replayed once a provider's error is", () => {
   const { view } = runWith(['aisbf-2']);
   const failed = view.cases.filter(({ result }) => result.status === 'fail');
-  expect(failed.map((testCase) => outcomeWithProviders(view, testCase))).toEqual(NODES.map(() => 'replayed'));
+  expect(failed.map((judged) => outcomeWithProviders(view, judged))).toEqual(NODES.map(() => 'replayed'));
 });

@@ -34,7 +34,7 @@ export function chatsBehindCooldown(observations: readonly Observation[], observ
 export const metOwnCooldown = (observations: readonly Observation[], observation: Observation): boolean =>
   chatsBehindCooldown(observations, observation).length > 0;
 
-export function failsOnOwnCooldown(view: RunView, testCase: JudgedCase): boolean {
-  const observation = decisiveObservation(view, testCase);
-  return testCase.result.status === 'fail' && observation !== undefined && metOwnCooldown(view.record.observations, observation);
+export function failsOnOwnCooldown(view: RunView, judged: JudgedCase): boolean {
+  const observation = decisiveObservation(view, judged);
+  return judged.result.status === 'fail' && observation !== undefined && metOwnCooldown(view.record.observations, observation);
 }

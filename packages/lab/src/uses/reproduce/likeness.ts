@@ -40,16 +40,16 @@ export interface FailureSimilarity {
   readonly share: number;
 }
 
-export function failureOf(view: RunView, testCase: JudgedCase): Failure {
-  const { status, data } = testCase.result;
-  const specFailure = specFailureOf(view, testCase);
-  const decisive = decisiveObservation(view, testCase);
+export function failureOf(view: RunView, judged: JudgedCase): Failure {
+  const { status, data } = judged.result;
+  const specFailure = specFailureOf(view, judged);
+  const decisive = decisiveObservation(view, judged);
   const reading = decisive && readingOf(decisive);
-  const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.result;
+  const { code } = isUnsent(judged) && reading !== undefined ? reading.meaning : judged.result;
   const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber];
   const behindCooldown = decisive === undefined ? [] : chatsBehindCooldown(view.record.observations, decisive);
   return {
-    id: testCase.id,
+    id: judged.id,
     code,
     status,
     httpStatus: reading?.status,

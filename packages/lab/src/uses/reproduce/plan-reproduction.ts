@@ -90,22 +90,22 @@ export function shapeWithoutFiles(view: RunView, specs: readonly Spec[]): Record
   };
 }
 
-function recordedText(view: RunView, testCase: JudgedCase): string | undefined {
-  const observation = decisiveObservation(view, testCase);
+function recordedText(view: RunView, judged: JudgedCase): string | undefined {
+  const observation = decisiveObservation(view, judged);
   return (observation && createAddressRemover(view)({ text: readingOf(observation).meaning.text }).text) || undefined;
 }
 
 /** If a node's route leads to another model than on the nodes that pass, returns a rule with which that model gives its wrong reply. */
-function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }: SpecFailure): ScriptRule | undefined {
+function replyOfOtherModel(view: RunView, lab: LabSpec, { judged, spec, step }: SpecFailure): ScriptRule | undefined {
   const [call] = modelCallsInSpecs([{ ...spec, steps: step === undefined ? [] : [step] }]);
   if (call === undefined) return undefined;
   const memberOn = ({ test }: JudgedCase) => (test.node === undefined ? undefined : preferredMember(lab, test.node, call.model));
-  const member = memberOn(testCase);
+  const member = memberOn(judged);
   const passing = view.cases
     .filter((other) => isSpecCase(other) && other.test.part === spec.name && other.result.status === 'pass')
     .flatMap((other) => memberOn(other) ?? []);
   if (member === undefined || passing.length === 0 || passing.some((other) => isEqual(other, member))) return undefined;
-  return { when: { ...member, contains: promptOf(call.messages) }, text: recordedText(view, testCase) ?? 'The reply of another model.' };
+  return { when: { ...member, contains: promptOf(call.messages) }, text: recordedText(view, judged) ?? 'The reply of another model.' };
 }
 
 /** Plans a lab in which each node has its recorded routes, and in which the failed specs and checks of the record run. */
@@ -115,7 +115,7 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   const unrunnable = allSpecs.filter((spec) => whyNotRunnable(spec) !== undefined).map(({ name }) => name);
   const recorded = recordedResults(assessment, unrunnable, sendsAllSpecs);
   const cases = [...view.cases.filter(({ result }) => result.status === 'fail'), ...recorded.findings.flatMap((one) => one.cases)];
-  const failures = cases.flatMap((testCase) => specFailureOf(view, testCase) ?? []);
+  const failures = cases.flatMap((judged) => specFailureOf(view, judged) ?? []);
   const [dropped, failedSpecs] = partition(
     allSpecs.filter(({ name }) => cases.some((judged) => isSpecCase(judged) && judged.test.part === name)),
     ({ name }) => unrunnable.includes(name),
@@ -123,10 +123,10 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   const controls = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? controlSpecs(view) : [];
   // A finding without a test case rests on the chats of checks that passed.
   const restsOnChecks =
-    cases.some((testCase) => !isSpecCase(testCase)) || recorded.findings.some((one) => one.isMain && one.cases.length === 0);
+    cases.some((judged) => !isSpecCase(judged)) || recorded.findings.some((one) => one.isMain && one.cases.length === 0);
   // A check may fail on the text of a spec that passes, as for an old response in the cache.
   const checkedSpecs = allSpecs.filter(
-    ({ name }) => !unrunnable.includes(name) && cases.some((testCase) => !isSpecCase(testCase) && testCase.result.data['spec'] === name),
+    ({ name }) => !unrunnable.includes(name) && cases.some((judged) => !isSpecCase(judged) && judged.result.data['spec'] === name),
   );
   const wholeSpecs = union(failedSpecs, checkedSpecs);
   const specs = [...wholeSpecs, ...controls, ...(restsOnChecks ? specsForChecks(view, [...wholeSpecs, ...controls]) : [])];

@@ -68,7 +68,7 @@ export function recordedResults(
       cases.some(({ test: other }) => other.check === test.check && other.route === test.route && other.part === test.part),
     );
   const retired = retiredMembers(view);
-  const compared = view.cases.filter((testCase) => !dependsOnPick(testCase) && !metOthersCooldown(view, retired, testCase));
+  const compared = view.cases.filter((judged) => !dependsOnPick(judged) && !metOthersCooldown(view, retired, judged));
   const passed = withStatus(compared, 'pass');
   const unsent = compared.filter(isUnsent);
 
@@ -80,19 +80,19 @@ export function recordedResults(
     // A finding may rest on inconclusive tests alone, or on a failed chat that kept specs from being sent.
     const candidates = [runnable, failed, withStatus(explained, 'unknown'), finding.specs === undefined ? [] : unsent];
     const decisive = candidates.find(({ length }) => length > 0) ?? [];
-    const inCooldown = decisive.filter((testCase) => failsOnOwnCooldown(view, testCase));
+    const inCooldown = decisive.filter((judged) => failsOnOwnCooldown(view, judged));
     // A cooldown that the run started is not the failure. Its tests count only for a finding that has no others.
     const sideEffects = inCooldown.length < decisive.length ? inCooldown : [];
-    const heldBack = [...heldBackBy(view, explained), ...explained.filter((testCase) => isHeldBackByRetired(retired, testCase))];
+    const heldBack = [...heldBackBy(view, explained), ...explained.filter((judged) => isHeldBackByRetired(retired, judged))];
     const cases = sendsAllSpecs ? uniq([...decisive, ...heldBack]) : difference(decisive, sideEffects);
     const varies = ({ test, result }: JudgedCase): boolean =>
       !isSteadyPattern(finding.pattern) ||
       result.flaky === true ||
       (test.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
-    const failures = cases.map((testCase) => ({
-      ...failureOf(view, testCase),
-      varies: varies(testCase),
-      matchesAnyFailure: sendsAllSpecs && (isUnsent(testCase) || sideEffects.includes(testCase)),
+    const failures = cases.map((judged) => ({
+      ...failureOf(view, judged),
+      varies: varies(judged),
+      matchesAnyFailure: sendsAllSpecs && (isUnsent(judged) || sideEffects.includes(judged)),
     }));
     const isMain = isError(finding) || !document.findings.some(isError);
     return { finding, kind: diagnosisKindOf(wordings, finding), isMain, cases, failures };

@@ -9,7 +9,7 @@ export const SPECS_CHECK = 'specs';
 export type JudgedCase = RunView['cases'][number];
 
 export interface SpecFailure {
-  readonly testCase: JudgedCase;
+  readonly judged: JudgedCase;
   readonly spec: Spec;
   /** Both are undefined if the step failed as a whole, for example without a response. */
   readonly step: Step | undefined;
@@ -25,13 +25,13 @@ export function specFailureOf({ ctx }: RunView, judged: JudgedCase): SpecFailure
   if (spec === undefined) return undefined;
   const hasFailed = ({ at }: Assertion): boolean => at.line === data.line && at.column === data.column;
   const step = spec.steps.find(({ expect }) => expect.some(hasFailed));
-  return { testCase: judged, spec, step, assertion: step?.expect.find(hasFailed) };
+  return { judged, spec, step, assertion: step?.expect.find(hasFailed) };
 }
 
 /** Returns the test, and each of its failed repeats as a test of its own. */
-export const withFailedRepeats = (testCase: JudgedCase): readonly JudgedCase[] => [
-  testCase,
-  ...(testCase.repeats ?? []).filter(({ status }) => status === 'fail').map((result) => ({ ...testCase, result })),
+export const withFailedRepeats = (judged: JudgedCase): readonly JudgedCase[] => [
+  judged,
+  ...(judged.repeats ?? []).filter(({ status }) => status === 'fail').map((result) => ({ ...judged, result })),
 ];
 
 /** Whether the same request to the same place both passed and failed. */
@@ -39,12 +39,12 @@ export const failsSometimes = ({ attempts, result }: JudgedCase): boolean =>
   result.flaky === true || (attempts !== undefined && attempts.failed > 0 && attempts.failed < attempts.of);
 
 /** Whether the node delivered a completion, and the spec rejected what the model had written. */
-export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
-  testCase.result.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');
+export const failsOnWords = ({ judged, assertion }: SpecFailure): boolean =>
+  judged.result.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');
 
 /** Whether the spec rejected a part of a response that may depend on the cluster's data. */
-export const failsOnData = ({ testCase, assertion }: SpecFailure): boolean =>
-  testCase.result.code === 'unmet-expectation' && ['json', 'body', 'header', 'schema'].includes(assertion?.kind ?? '');
+export const failsOnData = ({ judged, assertion }: SpecFailure): boolean =>
+  judged.result.code === 'unmet-expectation' && ['json', 'body', 'header', 'schema'].includes(assertion?.kind ?? '');
 
 const VARIABLE = /\{\{(?!\s*lbraces\s*\}\})\s*[A-Za-z_]\w*\s*\}\}/;
 
@@ -54,13 +54,13 @@ export const hasVariable = (value: unknown): boolean => VARIABLE.test(JSON.strin
 export const needsRun = ({ at: _at, ...expected }: Assertion): boolean =>
   ['sameOnAllNodes', 'sameAsRows', 'shippedSchema'].includes(expected.kind) || hasVariable(expected);
 
-export function failsOnTime(view: RunView, testCase: JudgedCase): boolean {
-  const assertion = specFailureOf(view, testCase)?.assertion;
-  return testCase.result.code === 'too-slow' || (assertion !== undefined && hasTrait(assertion, 'time'));
+export function failsOnTime(view: RunView, judged: JudgedCase): boolean {
+  const assertion = specFailureOf(view, judged)?.assertion;
+  return judged.result.code === 'too-slow' || (assertion !== undefined && hasTrait(assertion, 'time'));
 }
 
 /** Whether a spec was held back because an earlier chat had failed. */
-export const isUnsent = (testCase: JudgedCase): boolean => isSpecCase(testCase) && testCase.result.data.because === 'would-trip-cooldown';
+export const isUnsent = (judged: JudgedCase): boolean => isSpecCase(judged) && judged.result.data.because === 'would-trip-cooldown';
 
 export function isFailedChat(observation: Observation): boolean {
   const { question, outcome } = observation;
@@ -77,6 +77,5 @@ export function decisiveObservation({ record, responses }: RunView, judged: Judg
 }
 
 /** Whether a spec failed because the node did not pass its tools on to the provider. */
-export const lostItsTools = (view: RunView, testCase: JudgedCase): boolean =>
-  ['toolCall', 'answerableCalls'].includes(specFailureOf(view, testCase)?.assertion?.kind ?? '') &&
-  droppedPartOf(view, [testCase]) === 'tools';
+export const lostItsTools = (view: RunView, judged: JudgedCase): boolean =>
+  ['toolCall', 'answerableCalls'].includes(specFailureOf(view, judged)?.assertion?.kind ?? '') && droppedPartOf(view, [judged]) === 'tools';

@@ -33,8 +33,8 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
     { check: CHECK, entry: 'balancer', part: 'kept' },
     { check: CHECK, entry: 'balancer', part: 'concurrent' },
   ],
-  worstCase(testCase, ctx) {
-    const part = testCase.part === 'kept' ? 'kept' : 'concurrent';
+  worstCase(test, ctx) {
+    const part = test.part === 'kept' ? 'kept' : 'concurrent';
     const paths = protectedPaths(ctx);
     const rounds = paths.map((path) => protectedPathRound(ctx, part, path));
     const balancerRequests = rounds.flatMap((round) => sendingOrderOf(part, round)).length;

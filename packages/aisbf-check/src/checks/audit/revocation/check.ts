@@ -48,7 +48,7 @@ export const revocation: Check<ChangeKind> = defineCheck({
   // The token is changed only once for all nodes.
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   sharesCost: () => 'series',
-  worstCase: (_testCase, ctx) => ({
+  worstCase: (_test, ctx) => ({
     requests: probedNodes(ctx.cluster).length * changeNames.length * maxPollsWithin(convergenceWindowMs(ctx)),
     completions: 0,
   }),

@@ -104,6 +104,6 @@ export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   // Each test case needs the requests to all nodes.
   sharesCost: () => CHECK,
-  worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length * maxRequestsPerNode(ctx), completions: 0 }),
+  worstCase: (_test, ctx) => ({ requests: probedNodes(ctx.cluster).length * maxRequestsPerNode(ctx), completions: 0 }),
   judge: ({ node = '' }, ctx) => judgeNode(ctx, node),
 });

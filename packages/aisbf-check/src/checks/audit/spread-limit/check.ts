@@ -23,7 +23,7 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   // The test uses up the limit, so it needs the permission `spends`.
   needs: () => [['spends']],
   cells: () => [{ check: CHECK, part: 'counted' }],
-  worstCase(_testCase, ctx) {
+  worstCase(_test, ctx) {
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return { requests: 0, completions: 0 };
     // The first requests are spread over all nodes. Then either one node is taken over the limit, or each node gets one more request.
@@ -31,7 +31,7 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
     // `CONNECTIONS.most` further requests may be needed to count the workers of a node.
     return { requests: spreadRequests(ctx, rateLimit).length + followUps + CONNECTIONS.most, completions: 0 };
   },
-  *judge(_testCase, ctx) {
+  *judge(_test, ctx) {
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return notEvaluated('not-declared', 'no rateLimit is declared');
     return isEffectAllowed(ctx, 'spends') ? yield* judgeLimit(ctx, rateLimit) : spendsNotAllowed('testing a rate limit uses it up');

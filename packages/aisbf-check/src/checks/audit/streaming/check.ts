@@ -26,7 +26,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
   severity: 'error',
   version: 1,
   stage: () => 'audit',
-  usualCost: ifSpending((testCase) => (testsSpecStreams(testCase) ? [] : [chatsFor('streams arrive whole and unbuffered', 1)])),
+  usualCost: ifSpending((test) => (testsSpecStreams(test) ? [] : [chatsFor('streams arrive whole and unbuffered', 1)])),
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return streamPairs(ctx).length === 0 && !hasSpecStreams(ctx)
@@ -39,12 +39,12 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
     return ctx.cluster.entry === undefined ? direct : [...direct, ...pairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
   },
-  worstCase(testCase, ctx) {
+  worstCase(test, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
-    if (testsSpecStreams(testCase)) return { requests: MAX_CONFIRMING_STREAMS, completions: MAX_CONFIRMING_STREAMS };
-    const route = routesOf(ctx).find(({ id }) => id === testCase.route);
+    if (testsSpecStreams(test)) return { requests: MAX_CONFIRMING_STREAMS, completions: MAX_CONFIRMING_STREAMS };
+    const route = routesOf(ctx).find(({ id }) => id === test.route);
     const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
-    const isThroughBalancer = testCase.node === undefined;
+    const isThroughBalancer = test.node === undefined;
     // A stream through the balancer is first sent to every node.
     const nodeCount = isThroughBalancer ? probedNodes(ctx.cluster).length : 1;
     const directChats = modelKind === 'provider' ? 1 : MAX_PROVIDERS_PER_ROTATION;
@@ -56,12 +56,12 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const completions = chatsPerNode * nodeCount + furtherStreams + uncompressedControls;
     return { requests: completions + probedNodes(ctx.cluster).length * readCountBeforeChat(ctx), completions };
   },
-  worstCaseParts(testCase, ctx) {
-    const cost = streaming.worstCase(testCase, ctx);
-    return testsSpecStreams(testCase) ? [cost] : splitOffSharedReadCost(cost, testCase, ctx);
+  worstCaseParts(test, ctx) {
+    const cost = streaming.worstCase(test, ctx);
+    return testsSpecStreams(test) ? [cost] : splitOffSharedReadCost(cost, test, ctx);
   },
-  *judge(testCase, ctx) {
-    if (testsSpecStreams(testCase)) return yield* judgeSpecStreams(ctx, testCase);
-    return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a chat');
+  *judge(test, ctx) {
+    if (testsSpecStreams(test)) return yield* judgeSpecStreams(ctx, test);
+    return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, test) : spendsNotAllowed('a stream is a chat');
   },
 });

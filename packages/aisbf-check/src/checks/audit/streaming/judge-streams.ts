@@ -63,22 +63,22 @@ const asMissingNeed = (result: Result, need: string): Result =>
 /** A route is slow if its non-streaming chat takes longer than this. A slow route is streamed only if it declares streaming. */
 const MAX_UNDECLARED_CHAT_MS = 10_000;
 
-function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<Result | undefined> {
-  if (!declaresStreaming(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
+function* whyNotStreamed(ctx: CheckContext, test: TestCase, { route, chat }: RouteAndChat): Judging<Result | undefined> {
+  if (!declaresStreaming(ctx, test) && globalIdentities(ctx.cluster).length === 0)
     return skippedForMissingSetting('global', 'no global identity is declared');
-  const origin = declaresStreaming(ctx, testCase) ? 'declared' : 'built-in';
-  const skipResult = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat, origin));
+  const origin = declaresStreaming(ctx, test) ? 'declared' : 'built-in';
+  const skipResult = yield* attempt(whyNoStream(ctx, destinationOf(test), route, chat, origin));
   if (skipResult.kind === 'ended') return asMissingNeed(skipResult.verdict, "a node's list of providers");
-  if (declaresStreaming(ctx, testCase)) return skipResult.value;
+  if (declaresStreaming(ctx, test)) return skipResult.value;
   if (skipResult.value !== undefined) return notApplicable('not-declared', skipResult.value.reason);
-  const tookMs = (yield* slowestNonStreamingChat(ctx, testCase, chat))?.durationMs ?? 0;
+  const tookMs = (yield* slowestNonStreamingChat(ctx, test, chat))?.durationMs ?? 0;
   if (tookMs <= MAX_UNDECLARED_CHAT_MS) return undefined;
   return notApplicable('not-declared', `${route.id} is slow, so it is streamed only with expect.streaming: true`);
 }
 
 /** Returns the slowest non-streaming chat that completed on a node. These chats cost nothing extra, because they precede every stream. */
-function* slowestNonStreamingChat(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
-  const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
+function* slowestNonStreamingChat(ctx: CheckContext, test: TestCase, chat: Chat): Judging<Observation | undefined> {
+  const nodes = nodesReachedThrough(ctx, destinationOf(test));
   const sent = yield* together(nodes.map((node) => attempt(tryChat(ctx, { to: toNode(node), chat }))));
   const attempts = sent.filter((outcome) => outcome.kind === 'value').map(({ value }) => value);
   const completed = attempts.filter(({ meaning }) => meaning?.code === 'completed').map(({ question }) => question);
@@ -86,18 +86,18 @@ function* slowestNonStreamingChat(ctx: CheckContext, testCase: TestCase, chat: C
 }
 
 /** The test case fails only if streaming is the cause. The check `route-matrix` reports other causes. */
-function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result: TestResult<ChatKind>): Judging<Result> {
+function* judgeFailed(ctx: CheckContext, test: TestCase, chat: Chat, result: TestResult<ChatKind>): Judging<Result> {
   if (result.status !== 'fail') return result;
 
   const isCausedByStreaming =
     STREAM_FAILURES.includes(result.code) || (GENERAL_ERRORS.includes(result.code) && !(yield* doOtherRequestsFail(ctx, undefined)));
-  if (isCausedByStreaming && !declaresStreaming(ctx, testCase)) {
-    if (testCase.node !== undefined) return result;
+  if (isCausedByStreaming && !declaresStreaming(ctx, test)) {
+    if (test.node !== undefined) return result;
     // The balancer fails only if the stream completed on every node.
     const nodesWithCompletedStream = yield* longestSpreadByNode(ctx, chat);
     if (nodesWithCompletedStream.size === probedNodes(ctx.cluster).length) return result;
   }
-  const routeMatrixResult = (yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase))).result;
+  const routeMatrixResult = (yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, test))).result;
   if (isSkippedForMissingSetting(routeMatrixResult)) return routeMatrixResult;
   return needMissing('a stream that completes', result.reason, result.evidence, { chat: result.code });
 }
@@ -113,33 +113,32 @@ function defectOf({ request, http }: StreamTiming): Result | undefined {
 
 type ProviderData = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
 
-function* judgeChat(ctx: CheckContext, testCase: TestCase, routeAndChat: RouteAndChat, providerData: ProviderData): Judging<Result> {
-  const skipped = yield* whyNotStreamed(ctx, testCase, routeAndChat);
+function* judgeChat(ctx: CheckContext, test: TestCase, routeAndChat: RouteAndChat, providerData: ProviderData): Judging<Result> {
+  const skipped = yield* whyNotStreamed(ctx, test, routeAndChat);
   if (skipped !== undefined) return withData(skipped, providerData);
   const chat = asStream(routeAndChat);
   const streams = yield* attempt(
-    testCase.node === undefined ? streamThroughBalancer(ctx, chat) : streamThroughNode(ctx, { node: testCase.node, chat }),
+    test.node === undefined ? streamThroughBalancer(ctx, chat) : streamThroughNode(ctx, { node: test.node, chat }),
   );
   if (streams.kind === 'ended') return withData(asMissingNeed(streams.verdict, 'a way to ask for a stream'), providerData);
   const { done, failed } = streams.value;
   // A record from an earlier version of this tool may lack the stream, unless the route declares streaming.
   const wasNeverSent = done.length === 0 && failed?.data.because === 'not-asked';
-  if (wasNeverSent && !declaresStreaming(ctx, testCase))
+  if (wasNeverSent && !declaresStreaming(ctx, test))
     return withData(notApplicable('not-declared', 'the run sent no such stream'), providerData);
-  if (failed !== undefined) return yield* judgeFailed(ctx, testCase, chat, withData(failed, providerData));
+  if (failed !== undefined) return yield* judgeFailed(ctx, test, chat, withData(failed, providerData));
   for (const stream of done) {
     const defect = defectOf(stream);
     if (defect !== undefined) return withData(defect, providerData);
   }
-  return withData(yield* judgeTiming(ctx, testCase, chat, done), providerData);
+  return withData(yield* judgeTiming(ctx, test, chat, done), providerData);
 }
 
-export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Result> {
-  const routeAndChat = routeAndChatOf(ctx, testCase);
-  if (routeAndChat === undefined)
-    return needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`);
-  const factors = yield* chatFactors(ctx, testCase, routeAndChat);
+export function* judgeStreams(ctx: CheckContext, test: TestCase): Judging<Result> {
+  const routeAndChat = routeAndChatOf(ctx, test);
+  if (routeAndChat === undefined) return needMissing('a model in a known grammar', `the model of ${test.route} is not a valid model name`);
+  const factors = yield* chatFactors(ctx, test, routeAndChat);
   const { provider, candidates } = factors;
   const providerData = omitUndefined({ provider, candidates });
-  return { ...(yield* judgeChat(ctx, testCase, routeAndChat, providerData)), factors };
+  return { ...(yield* judgeChat(ctx, test, routeAndChat, providerData)), factors };
 }

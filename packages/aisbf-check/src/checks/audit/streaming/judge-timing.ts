@@ -26,8 +26,8 @@ import {
 const compare = ({ node }: TestCase, spreadByNode: ReadonlyMap<string, number>, streams: readonly StreamTiming[]): Comparison =>
   node === undefined ? compareBalancer(spreadByNode, streams) : compareNode(node, spreadByNode, streams);
 
-function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, streams: readonly StreamTiming[]): Judging<Comparison> {
-  return compare(testCase, yield* longestSpreadByNode(ctx, chat), streams);
+function* comparisonOf(ctx: CheckContext, test: TestCase, chat: Chat, streams: readonly StreamTiming[]): Judging<Comparison> {
+  return compare(test, yield* longestSpreadByNode(ctx, chat), streams);
 }
 
 const MAX_REFERENCE_NODES = 2;
@@ -61,15 +61,15 @@ interface ConfirmedComparison extends Comparison {
  */
 function* confirmComparison(
   ctx: CheckContext,
-  testCase: TestCase,
+  test: TestCase,
   chat: Chat,
   streams: readonly StreamTiming[],
 ): Judging<ConfirmedComparison | undefined> {
-  const references = referenceNodes(testCase, yield* longestSpreadByNode(ctx, chat), streams);
+  const references = referenceNodes(test, yield* longestSpreadByNode(ctx, chat), streams);
   const shortestByNode = yield* shortestSpreadByNode(ctx, chat, references);
   if (shortestByNode.size === 0) return undefined;
   const spreads = new Map([...shortestByNode].map(([node, { spreadMs }]) => [node, spreadMs]));
-  return { ...compare(testCase, spreads, streams), notSent: [...shortestByNode.values()].flatMap(({ notSent }) => notSent) };
+  return { ...compare(test, spreads, streams), notSent: [...shortestByNode.values()].flatMap(({ notSent }) => notSent) };
 }
 
 /** Returns the other routes whose streams can show whether the balancer buffers. Buffering affects all routes alike. */
@@ -78,13 +78,13 @@ const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCas
     const otherPairs = streamPairs(ctx).filter((pair) => pair.route !== route || pair.identity !== identity);
     const routes = yield* together(
       otherPairs.map(function* (pair): Judging<readonly string[]> {
-        const testCase: TestCase = { check, ...pair, entry: 'balancer' };
-        const routeAndChat = routeAndChatOf(readOnlyCtx, testCase);
+        const test: TestCase = { check, ...pair, entry: 'balancer' };
+        const routeAndChat = routeAndChatOf(readOnlyCtx, test);
         if (routeAndChat === undefined) return [];
         const chat = asStream(routeAndChat);
         const streams = yield* attempt(streamThroughBalancer(readOnlyCtx, chat));
         if (streams.kind === 'ended' || streams.value.done.length === 0) return [];
-        const referenceSpreadMs = (yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done)).elsewhereMs;
+        const referenceSpreadMs = (yield* comparisonOf(readOnlyCtx, test, chat, streams.value.done)).elsewhereMs;
         return referenceSpreadMs === undefined ? [] : [pair.route];
       }),
     );
@@ -94,13 +94,13 @@ const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCas
 /** Judges whether the chunks of completed streams arrived as they were sent, or were buffered. */
 export function* judgeTiming(
   ctx: CheckContext,
-  testCase: TestCase,
+  test: TestCase,
   chat: Chat,
   streams: readonly StreamTiming[],
 ): Judging<TestResult<StreamingKind>> {
-  const firstComparison = yield* comparisonOf(ctx, testCase, chat, streams);
+  const firstComparison = yield* comparisonOf(ctx, test, chat, streams);
   const confirmed: ConfirmedComparison | undefined = firstComparison.isHeld
-    ? yield* confirmComparison(ctx, testCase, chat, streams)
+    ? yield* confirmComparison(ctx, test, chat, streams)
     : firstComparison;
   const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? firstComparison;
   const evidence = [...streams.map(({ request }) => request.key), ...notSent];
@@ -122,10 +122,10 @@ export function* judgeTiming(
       because: 'nothing-to-compare-with',
     });
   const compression = isHeld || streams.every(arrivedAtOnce) ? yield* proveCompression(streams) : undefined;
-  if (isHeld || compression !== undefined) return buffered(testCase, evidence, { ...data, ...compression });
-  const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !streams.some(arrivedGradually);
+  if (isHeld || compression !== undefined) return buffered(test, evidence, { ...data, ...compression });
+  const isBalancerUndecided = test.node === undefined && elsewhereMs === undefined && !streams.some(arrivedGradually);
   if (isBalancerUndecided) {
-    const otherRoutes = yield* conclusiveRoutes(ctx, testCase);
+    const otherRoutes = yield* conclusiveRoutes(ctx, test);
     if (otherRoutes.length > 0)
       return pass(`complete and in order; buffering in the balancer is judged by ${otherRoutes.join(', ')}`, evidence, data);
     const reason = 'the stream also arrives in one chunk directly from the nodes, so buffering cannot be proven';

@@ -55,7 +55,7 @@ function builtInStreamLike(ctx: CheckContext, stream: StreamTiming): HttpRequest
 
 function* confirm(
   ctx: CheckContext,
-  testCase: TestCase,
+  test: TestCase,
   suspect: StreamTiming,
   reference: StreamTiming | undefined,
 ): Judging<Result | undefined> {
@@ -67,17 +67,17 @@ function* confirm(
   const elsewhereMs = compression?.elsewhereMs ?? (control && (yield* spreadOfControl(control, held)));
   if (elsewhereMs === undefined) return undefined;
   const evidence = held.map((stream) => stream.request.key);
-  return buffered(testCase, evidence, { ...compression, elsewhereMs, tries: held.length, spreadMs: longestSpreadMs(held) });
+  return buffered(test, evidence, { ...compression, elsewhereMs, tries: held.length, spreadMs: longestSpreadMs(held) });
 }
 
 /** Judges the timing of the streams that specs have sent to a target. It sends nothing unless they look buffered. */
-export function* judgeSpecStreams(ctx: CheckContext, testCase: TestCase): Judging<Result> {
+export function* judgeSpecStreams(ctx: CheckContext, test: TestCase): Judging<Result> {
   const { byTarget, unbuffered } = yield* streamsOfSpecs(ctx, undefined);
-  const own = byTarget[destinationName(destinationOf(testCase))] ?? [];
+  const own = byTarget[destinationName(destinationOf(test))] ?? [];
   const gradual = own.find((stream) => !arrivedAtOnce(stream));
   if (gradual !== undefined) return pass(`${gradual.pieces} chunks over ${gradual.spreadMs} ms`, [gradual.request.key]);
   const referenceOf = (stream: StreamTiming) => unbuffered.find((other) => modelNameOf(other) === modelNameOf(stream));
   const suspect = own.find(referenceOf) ?? own.find(({ http }) => compressionOf(http) !== undefined);
-  const failure = suspect && (yield* confirm(ctx, testCase, suspect, referenceOf(suspect)));
+  const failure = suspect && (yield* confirm(ctx, test, suspect, referenceOf(suspect)));
   return failure ?? notApplicable('not-declared', 'no stream of a spec was long enough to show buffering here');
 }

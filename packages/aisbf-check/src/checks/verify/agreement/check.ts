@@ -109,7 +109,7 @@ export function agreementCheck({ id, title, items, noItemsReason, namesReader = 
       ),
     // The test cases of one item share their cost. Every node gets 1 request for the item and 1 for each global token. MySQL may get 1 query.
     sharesCost: ({ part }) => part,
-    worstCase: (_testCase, ctx) => ({
+    worstCase: (_test, ctx) => ({
       requests: probedNodes(ctx.cluster).length * (1 + globalIdentities(ctx.cluster).length) + 1,
       completions: 0,
     }),

@@ -29,10 +29,8 @@ export interface ClockSkewKind {
 
 const CHECK = 'clock-skew';
 
-const clockOf = (ctx: CheckContext, testCase: TestCase): Clock | undefined =>
-  clocksOf(ctx).find(({ kind, name }) =>
-    kind === 'node' ? name === testCase.node : testCase.node === undefined && name === testCase.part,
-  );
+const clockOf = (ctx: CheckContext, test: TestCase): Clock | undefined =>
+  clocksOf(ctx).find(({ kind, name }) => (kind === 'node' ? name === test.node : test.node === undefined && name === test.part));
 
 /** Ends the test case if the clock's server does not respond. */
 function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
@@ -103,8 +101,8 @@ export const clockSkew: Check<ClockSkewKind> = defineCheck({
   needs: () => [[]],
   cells: (ctx) => clocksOf(ctx).map(({ kind, name }) => (kind === 'node' ? { check: CHECK, node: name } : { check: CHECK, part: name })),
   worstCase: () => ({ requests: MAX_CLOCK_REQUESTS, completions: 0 }),
-  *judge(testCase, ctx) {
-    const clock = clockOf(ctx, testCase);
+  *judge(test, ctx) {
+    const clock = clockOf(ctx, test);
     if (clock === undefined) return unknown('inconclusive', 'the cluster file has no such clock', [], { because: 'not-declared' });
     return yield* judgeClock(ctx, clock);
   },

@@ -28,11 +28,11 @@ const MAX_EXTRA_REQUESTS = 10;
 const MAX_REQUESTS_PER_ROUND = 8;
 
 /** More than 1 row suggests a retry, which is then confirmed. */
-function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
-  const routeAndChat = routeAndChatOf(ctx, testCase);
+function* judgeRoute(ctx: CheckContext, test: TestCase): Judging<Result> {
+  const routeAndChat = routeAndChatOf(ctx, test);
   if (routeAndChat === undefined) return needMissing('a route', 'there is no such route');
   const keyOf = yield* responseKeys(ctx, routeAndChat.chat);
-  const { result, sent } = yield* withRowsCounted(routeAndChat.chat, keyOf(), judgeRouteChat(ctx, testCase));
+  const { result, sent } = yield* withRowsCounted(routeAndChat.chat, keyOf(), judgeRouteChat(ctx, test));
   if (sent === undefined) return result;
   const { question } = sent;
   const ms = Math.round(sent.observation.durationMs);
@@ -80,17 +80,17 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
   },
   needs: () => [['spends']],
   cells: (ctx) => casesWithOneUsageRow(ctx, CHECK),
-  worstCase(testCase, ctx) {
+  worstCase(test, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
-    const { requests, completions } = chatCost(ctx, testCase);
+    const { requests, completions } = chatCost(ctx, test);
     return {
       requests: requests + MAX_EXTRA_REQUESTS + MAX_REQUESTS_PER_ROUND * CONFIRMATION_ROUNDS,
       // A second chat may follow, and each round sends one chat directly and one through the balancer.
       completions: completions + 1 + 2 * CONFIRMATION_ROUNDS,
     };
   },
-  *judge(testCase, ctx) {
+  *judge(test, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('counting executions requires a chat and its usage rows');
-    return yield* judgeRoute(ctx, testCase);
+    return yield* judgeRoute(ctx, test);
   },
 });

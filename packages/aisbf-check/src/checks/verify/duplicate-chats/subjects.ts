@@ -24,11 +24,11 @@ export function casesWithOneUsageRow(ctx: CheckContext, check: string): readonly
       const isOwnProvider = model.kind === 'user-provider';
       const mayCallProvider = isOwnProvider || identity.role === 'admin';
       if (!isServed || !mayCallProvider) return [];
-      return [{ testCase: { check, identity: identityId, route: id, entry: 'balancer' as const }, isOwnProvider, route }];
+      return [{ test: { check, identity: identityId, route: id, entry: 'balancer' as const }, isOwnProvider, route }];
     });
   });
   return cheapestOf(candidates)
     .toSorted((a, b) => Number(b.isOwnProvider) - Number(a.isOwnProvider))
     .slice(0, MAX_TEST_CASES)
-    .map(({ testCase }) => testCase);
+    .map(({ test }) => test);
 }

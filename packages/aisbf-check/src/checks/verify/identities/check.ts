@@ -56,7 +56,7 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   isBeyondTitle: ({ part }) => part === ROW || part === ENVIRONMENT,
   needs: () => [[]],
   cells: testCasesOf,
-  worstCase: (testCase, ctx) => ({ requests: maxRequestsOf(testCase, ctx), completions: 0 }),
+  worstCase: (test, ctx) => ({ requests: maxRequestsOf(test, ctx), completions: 0 }),
   *judge({ node = '', identity: id = '', part }, ctx) {
     if (part === ENVIRONMENT) return yield* judgeEnvironment(ctx, node);
     const identity = identityOf(ctx.cluster, id);

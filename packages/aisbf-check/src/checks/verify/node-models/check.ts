@@ -30,7 +30,7 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => LISTINGS.map((part) => ({ check: CHECK, node: id, part }))),
   // The test cases of one listing share their cost. Every node gets 1 request for the listing, and 1 for each global token to find a valid token.
   sharesCost: ({ part }) => part,
-  worstCase: (_testCase, ctx) => ({
+  worstCase: (_test, ctx) => ({
     requests: (1 + globalIdentities(ctx.cluster).length) * probedNodes(ctx.cluster).length,
     completions: 0,
   }),

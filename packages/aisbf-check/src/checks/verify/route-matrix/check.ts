@@ -18,7 +18,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   layer: 'route',
   severity: 'error',
   version: 3,
-  usualCost: ifSpending((testCase, ctx) => (specThatCalls(ctx, testCase) === undefined ? routeTestCost(testCase, ctx) : [])),
+  usualCost: ifSpending((test, ctx) => (specThatCalls(ctx, test) === undefined ? routeTestCost(test, ctx) : [])),
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return ctx.cluster.routes.length === 0 ? missingSettingReason('routes') : undefined;
@@ -26,17 +26,14 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   needs: () => [['spends']],
   cells: (ctx) => chatCases(ctx, CHECK, ctx.cluster.routes),
   isChatOfEach: true,
-  worstCase: (testCase, ctx) => chatCost(ctx, testCase),
+  worstCase: (test, ctx) => chatCost(ctx, test),
   // All test cases read the same listings from the nodes.
-  worstCaseParts: (testCase, ctx) => [
-    ...splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
-    ...maxRouteMemberCost(ctx, testCase),
-  ],
-  *judge(testCase, ctx) {
+  worstCaseParts: (test, ctx) => [...splitOffSharedReadCost(chatCost(ctx, test), test, ctx), ...maxRouteMemberCost(ctx, test)],
+  *judge(test, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route requires a chat');
-    const specChat = yield* specChatFor(ctx, testCase);
-    const { result, sent } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
-    const tested = yield* withRouteMemberTests(ctx, testCase, { result, chat: sent?.question }, (chatResult) => chatResult);
+    const specChat = yield* specChatFor(ctx, test);
+    const { result, sent } = yield* specChat === undefined ? judgeRouteChat(ctx, test) : judgeRouteCall(ctx, test, specChat);
+    const tested = yield* withRouteMemberTests(ctx, test, { result, chat: sent?.question }, (chatResult) => chatResult);
     if (sent !== undefined && specChat === undefined && tested.status !== 'fail') yield* repeatIfFailedOver(ctx, sent.question);
     return tested;
   },

@@ -46,15 +46,15 @@ const specWithoutMarker = (spec: Spec, lookup: CacheLookup): Spec => ({
 });
 
 function* firstPassOfSpec(ctx: CheckContext, spec: Spec): Judging<Pass | undefined> {
-  for (const testCase of testCasesOf(ctx, spec)) {
-    const test = { ctx, spec, identity: testCase.identity ?? NOBODY, origin: destinationOf(testCase) };
-    const { status, evidence } = whyNotRun(ctx, spec, test.identity) ?? (yield* valueOrEarlyResult(runTest(test)));
+  for (const test of testCasesOf(ctx, spec)) {
+    const specTest = { ctx, spec, identity: test.identity ?? NOBODY, origin: destinationOf(test) };
+    const { status, evidence } = whyNotRun(ctx, spec, specTest.identity) ?? (yield* valueOrEarlyResult(runTest(specTest)));
     if (status !== 'pass') continue;
     return {
       evidence,
       isMarkedChat: (request) =>
-        request.kind === 'http' && request.chat !== undefined && request.step !== undefined && isEqual(request.to, test.origin),
-      repeatWithoutMarker: (liveCtx, lookup) => runTest({ ...test, ctx: liveCtx, spec: specWithoutMarker(spec, lookup) }),
+        request.kind === 'http' && request.chat !== undefined && request.step !== undefined && isEqual(request.to, specTest.origin),
+      repeatWithoutMarker: (liveCtx, lookup) => runTest({ ...specTest, ctx: liveCtx, spec: specWithoutMarker(spec, lookup) }),
     };
   }
   return undefined;
@@ -75,8 +75,8 @@ function routeChatWithoutMarker(marked: HttpRequest, prompt: string, lookup: Cac
 }
 
 function* firstPassOfRoute(ctx: CheckContext, route: Route, prompt: string): Judging<Pass | undefined> {
-  for (const testCase of chatCases(ctx, CACHE_CHECK, [route])) {
-    const call = yield* attempt(judgeRouteChat(ctx, testCase));
+  for (const test of chatCases(ctx, CACHE_CHECK, [route])) {
+    const call = yield* attempt(judgeRouteChat(ctx, test));
     const marked = call.kind === 'value' && call.value.result.status === 'pass' ? call.value.sent?.question : undefined;
     if (marked === undefined) continue;
     return {

@@ -23,8 +23,8 @@ function versionCases({ cluster }: CheckContext): readonly TestCase[] {
   return nodes.map(({ id }) => ({ check: CHECK, node: id, part: VERSION_PART }));
 }
 
-function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
-  const to = tlsDestinationOf(testCase);
+function* judgeAddress({ cluster }: CheckContext, test: TestCase): Judging<TestResult<TlsKind>> {
+  const to = tlsDestinationOf(test);
   const request = tlsRequest(to);
   const { answer, observation } = yield* handshake(request);
   const serverLabel = to.kind === 'balancer' ? 'the balancer' : destinationName(to);
@@ -46,7 +46,7 @@ export const tls: Check<TlsKind> = defineCheck({
     return [...certificateCases, ...versionCases(ctx)];
   },
   // All version test cases use the same handshakes.
-  sharesCost: (testCase) => (isVersionCase(testCase) ? VERSION_PART : undefined),
-  worstCase: (testCase, ctx) => ({ requests: isVersionCase(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
-  judge: (testCase, ctx) => (isVersionCase(testCase) ? judgeTlsVersion(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
+  sharesCost: (test) => (isVersionCase(test) ? VERSION_PART : undefined),
+  worstCase: (test, ctx) => ({ requests: isVersionCase(test) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
+  judge: (test, ctx) => (isVersionCase(test) ? judgeTlsVersion(ctx, test.node ?? '') : judgeAddress(ctx, test)),
 });

@@ -46,7 +46,7 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   ],
   // All test cases use the same requests.
   sharesCost: () => 'all',
-  worstCase(_testCase, ctx) {
+  worstCase(_test, ctx) {
     const directRequests = probedNodes(ctx.cluster).reduce(
       (sum, { id }) => sum + directRootRequests(ctx, id).length + deliveryRequests(ctx, toNode(id)).length,
       0,

@@ -29,9 +29,9 @@ const authenticationOff: Explanation = {
       'usage-not-written',
     );
     // A node without authentication knows no user, and so none of the users' routes.
-    const isUnknownUserRoute = (testCase: JudgedCase): boolean => isUnknownRoute(testCase) && isUserCase(match.view, testCase);
+    const isUnknownUserRoute = (judged: JudgedCase): boolean => isUnknownRoute(judged) && isUserCase(match.view, judged);
     return [
-      ...failuresOfNodes(match).filter((testCase) => followsFromDisabledAuth(testCase) || isBlockedByOtherFailure(testCase)),
+      ...failuresOfNodes(match).filter((judged) => followsFromDisabledAuth(judged) || isBlockedByOtherFailure(judged)),
       ...match.cases.filter(isUnknownUserRoute),
       ...affectedBalancerChats(match, (chat) => isUnknownUserRoute(chat) || failedWith(chat, 'refused')),
       ...affectedBalancerReads(match),
@@ -40,7 +40,7 @@ const authenticationOff: Explanation = {
   facts: ({ failures }) => [factIfDefined`accepted: ${callerNames(failures)}`],
 };
 
-const isMissingToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'missing-authorization');
+const isMissingToken = (judged: JudgedCase): boolean => wasRejectedAs(judged, 'missing-authorization');
 
 export const authenticationDisabled = {
   id: 'authentication-disabled',
@@ -72,9 +72,9 @@ export const nodeAuthenticationDisabled = {
   firstCheck: 'Set auth.enabled to true in aisbf.json on {suspect} and restart it; until then keep it off the network.',
   detect: {
     component: 'node',
-    where: (testCase, view) =>
-      acceptsCallerWithoutValidToken(testCase, view) ||
-      (isTokenProbe(testCase) && hasRefusal(testCase, 'authentication-off') && isOnNodeWithoutAuth(view, testCase)),
+    where: (judged, view) =>
+      acceptsCallerWithoutValidToken(judged, view) ||
+      (isTokenProbe(judged) && hasRefusal(judged, 'authentication-off') && isOnNodeWithoutAuth(view, judged)),
     onNodes: 'some',
     ...authenticationOff,
   },
@@ -97,7 +97,7 @@ export const nodeAuthenticationEnabled = {
     component: 'node',
     codes: ['token-required'],
     explains: (match) => [
-      ...failuresOfNodes(match).filter((testCase) => failedWith(testCase, 'refused') || isBlockedByOtherFailure(testCase)),
+      ...failuresOfNodes(match).filter((judged) => failedWith(judged, 'refused') || isBlockedByOtherFailure(judged)),
       ...affectedBalancerChats(match, failsWith('refused')),
       ...affectedBalancerReads(match),
     ],
@@ -119,9 +119,8 @@ export const nodeAcceptsForbiddenCallers = {
   detect: {
     component: 'node',
     codes: ['let-in'],
-    where: (testCase, view) =>
-      isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
-    comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
+    where: (judged, view) => isOfCheck(judged, 'auth-matrix') && hasAcceptedIdentity(view, judged) && !isOnNodeWithoutAuth(view, judged),
+    comparable: (judged, view) => isOnTokenCheckingNode(view, judged),
     facts: ({ failures }) => failures.map(({ test: { identity, part } }) => factIfDefined`${identity} is accepted at ${part}`),
   },
 } as const satisfies FindingDefinition;
@@ -140,9 +139,7 @@ export const nodeProxyDropsAuthorization = {
     where: isMissingToken,
     when(match) {
       const probes = match.cases.filter(isTokenProbe);
-      const tokensArriveElsewhere = match.view.cases.some(
-        (testCase) => isTokenProbe(testCase) && !hasRefusal(testCase, 'missing-authorization'),
-      );
+      const tokensArriveElsewhere = match.view.cases.some((judged) => isTokenProbe(judged) && !hasRefusal(judged, 'missing-authorization'));
       return probes.length > 0 && areAllAmongFailures(match, probes) && tokensArriveElsewhere;
     },
     explains: (match) => [

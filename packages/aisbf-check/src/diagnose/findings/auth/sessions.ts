@@ -8,7 +8,7 @@ import type { FindingDefinition, Match } from '../definition.js';
 const isSessionComparison = ({ test }: JudgedCase): boolean => test.part === 'honoured';
 
 const lacksMajority = (view: RunView): boolean =>
-  view.cases.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
+  view.cases.some((judged) => failedWith(judged, 'differs-no-majority') && isSessionComparison(judged));
 
 /** True if the failing node was tested with its own session. The result field `anchors` lists the nodes whose sessions it was sent. */
 const wasLoggedInOn = ({ failures }: Match): boolean =>
@@ -47,7 +47,7 @@ export const nodeOwnSessionSecret = {
       ],
     },
     'no-session': {
-      when: (match) => wasLoggedInOn(match) && match.failures.every((testCase) => dataStrings(testCase, 'honours').length === 0),
+      when: (match) => wasLoggedInOn(match) && match.failures.every((judged) => dataStrings(judged, 'honours').length === 0),
       title: '{suspect} rejects all dashboard sessions, even its own',
       likely: [
         {

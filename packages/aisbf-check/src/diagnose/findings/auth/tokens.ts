@@ -10,9 +10,9 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../effects.js';
 
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
-  ...cases.filter((testCase) => isUserTokenUnknown(view, testCase)),
+  ...cases.filter((judged) => isUserTokenUnknown(view, judged)),
   ...view.cases.filter(
-    (testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlockedByOtherFailure(testCase),
+    (judged) => (failedWith(judged, 'login-failed') && !passesOnSomeNode(view, judged)) || isBlockedByOtherFailure(judged),
   ),
 ];
 
@@ -20,7 +20,7 @@ const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] =>
 const effectsOfDifferingRow = ({ cases }: Match): readonly JudgedCase[] =>
   cases.filter(failsWith('refused', 'let-in', 'route-unknown', 'provider-unknown', 'differs', 'not-as-declared'));
 
-const isTakenForGlobal = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'global-token-on-user-path');
+const isTakenForGlobal = (judged: JudgedCase): boolean => wasRejectedAs(judged, 'global-token-on-user-path');
 
 export const nodeLacksGlobalToken = {
   id: 'node-lacks-global-token',
@@ -33,10 +33,10 @@ export const nodeLacksGlobalToken = {
     "Compare auth.tokens in {suspect}'s aisbf.json with another node's. A node reads that list when its process starts, so restart it even if the files are equal.",
   detect: {
     component: 'node',
-    where: (testCase, view) =>
-      isUnknownToken(testCase) && isTokenProbe(testCase) && isGlobalCase(view, testCase) && hasAcceptedIdentity(view, testCase),
+    where: (judged, view) =>
+      isUnknownToken(judged) && isTokenProbe(judged) && isGlobalCase(view, judged) && hasAcceptedIdentity(view, judged),
     explains: (match) => [
-      ...match.cases.filter((testCase) => isUnknownToken(testCase) && !isUserCase(match.view, testCase)),
+      ...match.cases.filter((judged) => isUnknownToken(judged) && !isUserCase(match.view, judged)),
       ...blockedCases(match),
       ...casesWithoutPeerNodes(match.view),
       ...affectedBalancerChats(match, (chat) => isUnknownToken(chat) && isGlobalCase(match.view, chat)),
@@ -100,7 +100,7 @@ export const tokenUnknownEverywhere = {
       detect: {
         component: 'mysql',
         codes: ['user-deactivated'],
-        when: ({ view, cases }) => !cases.some((testCase) => isUserCase(view, testCase) && hasAcceptedIdentity(view, testCase)),
+        when: ({ view, cases }) => !cases.some((judged) => isUserCase(view, judged) && hasAcceptedIdentity(view, judged)),
         explains: effectsOfDeactivation,
         facts: ({ failures }) => [factIfDefined`users.is_active is 0 for ${joinDistinct(failures, 'owner')}`],
       },
@@ -231,8 +231,8 @@ export const wrongRoutePrefix = {
       firstCheck: "Compare auth.tokens in the aisbf.json of {suspects} with another node's. A node reads that list when it starts.",
       detect: {
         component: 'node',
-        where: (testCase, view) =>
-          isTakenForGlobal(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
+        where: (judged, view) =>
+          isTakenForGlobal(judged) && isTokenProbe(judged) && passesOnSomeNode(view, judged) && !isOnNodeWithoutAuth(view, judged),
         explains(match) {
           const identities = match.failures.map(({ test }) => test.identity);
           return [

@@ -12,9 +12,9 @@ import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js'
 /** True for the sub-test `kept`, in which one caller reads a private URL and other callers read it afterwards. Only a cache fails that test. */
 const isFromCache = ({ test }: JudgedCase): boolean => test.part === 'kept';
 
-function describeMisdelivery(testCase: JudgedCase): string | undefined {
-  const share = factIfDefined`${joinDistinct(testCase, 'misdelivered')} of ${joinDistinct(testCase, 'of')} requests`;
-  return factIfDefined`${joinDistinctWithAnd(testCase, 'readers')} received a response meant only for ${dataString(testCase, 'owner')} (GET ${dataString(testCase, 'path')}): ${share}`;
+function describeMisdelivery(judged: JudgedCase): string | undefined {
+  const share = factIfDefined`${joinDistinct(judged, 'misdelivered')} of ${joinDistinct(judged, 'of')} requests`;
+  return factIfDefined`${joinDistinctWithAnd(judged, 'readers')} received a response meant only for ${dataString(judged, 'owner')} (GET ${dataString(judged, 'path')}): ${share}`;
 }
 
 /** Lists how many usage rows each chat left in the database. A chat that is executed once leaves 1 row. */
@@ -43,7 +43,7 @@ export const balancerDropsAuthorization = {
   detect: {
     component: 'balancer',
     codes: ['refused'],
-    where: (testCase) => isChat(testCase) && hasRefusal(testCase, 'missing-authorization'),
+    where: (judged) => isChat(judged) && hasRefusal(judged, 'missing-authorization'),
     when: ({ view, failures }) => failures.some((chat) => passesOnSomeNode(view, chat)),
     explains: ({ cases }) => cases.filter(isBalancerReadsCase).filter(isFailedCase),
     facts: noFacts,
@@ -110,10 +110,8 @@ export const balancerMisdeliversResponses = {
     facts({ failures }) {
       const [cached, concurrent] = partition(failures, isFromCache);
       return [
-        ...cached.map((testCase) => factIfDefined`${describeMisdelivery(testCase)}, after its owner had requested the same URL`),
-        ...concurrent.map(
-          (testCase) => factIfDefined`${describeMisdelivery(testCase)}, sent at the same time, each URL for the first time`,
-        ),
+        ...cached.map((judged) => factIfDefined`${describeMisdelivery(judged)}, after its owner had requested the same URL`),
+        ...concurrent.map((judged) => factIfDefined`${describeMisdelivery(judged)}, sent at the same time, each URL for the first time`),
         factIfDefined`cache headers in these responses: ${joinDistinct(failures, 'cacheHeaders')}`,
       ];
     },

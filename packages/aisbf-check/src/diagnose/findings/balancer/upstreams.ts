@@ -24,7 +24,7 @@ import { balancerLoopCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 
-const upstreamsOf = (testCase: JudgedCase) => dataString(testCase, 'servedRaw') ?? Object.keys(dataObject(testCase, 'upstreams'));
+const upstreamsOf = (judged: JudgedCase) => dataString(judged, 'servedRaw') ?? Object.keys(dataObject(judged, 'upstreams'));
 
 const lostLogRow = failsWith('dashboard-elsewhere');
 
@@ -39,7 +39,7 @@ function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
   const isLostOnlyThroughBalancer = (chat: JudgedCase): boolean =>
     failedWith(chat, 'gateway-error', 'no-answer', 'refused') && chatPassesDirectly(view, chat);
   return cases
-    .filter((testCase) => isChat(testCase) && isFailedCase(testCase) && servingNodeOf(testCase) === undefined)
+    .filter((judged) => isChat(judged) && isFailedCase(judged) && servingNodeOf(judged) === undefined)
     .filter((chat) => namesUndeclaredUpstream(chat) || isLostOnlyThroughBalancer(chat));
 }
 
@@ -98,8 +98,8 @@ export const balancerKeepsDeadNode = {
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',
-    where: (testCase, view) =>
-      failedWith(testCase, 'unknown-upstream') ? dataNumber(testCase, 'failed') > 0 : wasAnsweredByStranger(view, testCase),
+    where: (judged, view) =>
+      failedWith(judged, 'unknown-upstream') ? dataNumber(judged, 'failed') > 0 : wasAnsweredByStranger(view, judged),
     explains: (match) => [...chatsLostToUpstream(match), ...answeredByUpstream(match)],
     facts: ({ failures }) => failures.flatMap(periodFacts),
   },
@@ -118,7 +118,7 @@ export const balancerUsesUnknownUpstream = {
   detect: {
     component: 'balancer',
     codes: ['unknown-upstream', 'dashboard-elsewhere'],
-    where: (testCase) => hasDataField(testCase, 'upstreams') && dataNumber(testCase, 'failed') === 0,
+    where: (judged) => hasDataField(judged, 'upstreams') && dataNumber(judged, 'failed') === 0,
     explains: chatsLostToUpstream,
     facts: (match) => [...reasonsOf(match.failures.filter(lostLogRow))],
     next: probeEveryUpstream,
@@ -126,7 +126,7 @@ export const balancerUsesUnknownUpstream = {
   values: { upstreams: upstreamNames },
   variants: {
     'other-environment': {
-      when: (match) => match.failures.some((testCase) => hasDataField(testCase, 'rejectedIdentity') || lostLogRow(testCase)),
+      when: (match) => match.failures.some((judged) => hasDataField(judged, 'rejectedIdentity') || lostLogRow(judged)),
       firstCheck:
         "Look for {upstreams} in the balancer's list of upstreams. If it is a node of another environment, remove it; if it is a new node, compare its aisbf.json with a declared node's.",
     },
@@ -139,7 +139,7 @@ export const balancerUsesUnknownUpstream = {
       // The upstream behaves like a node of this cluster. It responds as the declared nodes do, and fails only chats that they fail too.
       when: (match) =>
         !match.failures.some(lostLogRow) &&
-        match.failures.some((testCase) => dataFlag(testCase, 'respondAsNodes')) &&
+        match.failures.some((judged) => dataFlag(judged, 'respondAsNodes')) &&
         chatsLostToUpstream(match).every((chat) => failsDirectlyToo(match.view, chat) && !passesOnSomeNode(match.view, chat)),
       suspects: () => [settingSuspect('nodes')],
       title: 'The cluster file does not declare the node {upstreams}',
@@ -170,9 +170,9 @@ export const balancerMissesNode = {
   detect: {
     component: 'upstream',
     codes: ['node-not-reached'],
-    where: (testCase, view) => !isOnUnreachableNode(view, testCase),
+    where: (judged, view) => !isOnUnreachableNode(view, judged),
     onNodes: 'some',
-    comparable: (testCase, view) => !isOnUnreachableNode(view, testCase),
+    comparable: (judged, view) => !isOnUnreachableNode(view, judged),
     suspects: ({ suspects }) => [balancerSuspect, ...suspects],
     facts: ({ failures }) => [
       factIfDefined`none of ${joinDistinct(failures, 'requests')} responses through the balancer came from ${nodeNames(failures)}, which responds when probed directly`,

@@ -46,7 +46,7 @@ const hasUnansweredControl = (view: RunView): boolean =>
 
 /** The run sends no further chats once those have stalled that were to precede the declared ones. */
 const haveChatsStalled = (view: RunView): boolean =>
-  view.cases.some((testCase) => isChat(testCase) && dataFieldIs(testCase, 'because', 'waited-too-long'));
+  view.cases.some((judged) => isChat(judged) && dataFieldIs(judged, 'because', 'waited-too-long'));
 
 function waitingNodesFact(view: RunView): string | undefined {
   const late = casesDelayedByStore(view);
@@ -59,9 +59,9 @@ function waitingNodesFact(view: RunView): string | undefined {
 
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
   // In the result's data, `chatsMs.met` is the duration of chats during a stall, and `chatsMs.others` is the duration of other chats.
-  const stalledChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'met');
-  const otherChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'others');
-  const stalled = failures.filter((testCase) => stalledChatsMs(testCase) > 0);
+  const stalledChatsMs = (judged: JudgedCase) => numberAtKey(dataObject(judged, 'chatsMs'), 'met');
+  const otherChatsMs = (judged: JudgedCase) => numberAtKey(dataObject(judged, 'chatsMs'), 'others');
+  const stalled = failures.filter((judged) => stalledChatsMs(judged) > 0);
   return factIfDefined`chats that hit a stall took ${joinDistinct(stalled, stalledChatsMs)} ms, others ${joinDistinct(stalled, otherChatsMs)} ms`;
 }
 
@@ -76,8 +76,7 @@ export const cacheUnreachable = {
   firstCheck: "Check whether Redis is running and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'redis',
-    where: (testCase) =>
-      unresponsiveStoreOf(testCase) === 'redis' && isOfCheck(testCase, 'redis-health', 'shared-cache', 'prefix-isolation'),
+    where: (judged) => unresponsiveStoreOf(judged) === 'redis' && isOfCheck(judged, 'redis-health', 'shared-cache', 'prefix-isolation'),
     explains: ({ view }) => [
       // Without Redis, its clock cannot be read and the cache cannot be tested, and requests to the nodes are late or get no response.
       ...casesOfCheck(view, 'clock-skew').filter(({ test }) => test.part === 'redis'),
@@ -97,7 +96,7 @@ export const cacheUnreachable = {
         codes: ['connection-lost'],
         where: isRedisHealth,
         explains: ({ view, cases }) => [
-          ...cases.filter((testCase) => isCacheMiss(testCase) || (timedOut(testCase) && needsRedis(view, testCase))),
+          ...cases.filter((judged) => isCacheMiss(judged) || (timedOut(judged) && needsRedis(view, judged))),
           ...casesDelayedByStore(view),
           ...cacheCasesBlockedByRedis(view),
         ],
@@ -109,7 +108,7 @@ export const cacheUnreachable = {
       },
     },
     'times-out': {
-      when: ({ failures }) => failures.every((testCase) => hasErrorClass(testCase, 'store-timeout')),
+      when: ({ failures }) => failures.every((judged) => hasErrorClass(judged, 'store-timeout')),
       title: 'The shared Redis times out',
     },
     'from-here': {
@@ -118,7 +117,7 @@ export const cacheUnreachable = {
       likely: UNREACHABLE_CAUSES,
     },
     'rejects-commands': {
-      when: ({ failures }) => failures.some((testCase) => hasErrorClass(testCase, 'store-unready')),
+      when: ({ failures }) => failures.some((judged) => hasErrorClass(judged, 'store-unready')),
       title: 'The shared Redis rejects commands',
     },
     cluster: {
@@ -130,15 +129,14 @@ export const cacheUnreachable = {
         'Run `redis-cli CLUSTER INFO`. AISBF cannot use a Redis Cluster: move the nodes and redis.url to a Redis without cluster mode.',
     },
     'connection-limit': {
-      when: ({ failures }) => failures.some((testCase) => storeErrorMatches(testCase, /max number of clients/)),
+      when: ({ failures }) => failures.some((judged) => storeErrorMatches(judged, /max number of clients/)),
       title: 'The shared Redis has reached its connection limit',
       adviceFits: 'any',
       firstCheck: 'See who holds the connections (`CLIENT LIST`), and compare their number with `maxclients`.',
     },
     'in-part': {
       when: ({ view, failures }) =>
-        failures.some((testCase) => hasErrorClass(testCase, 'store-refused')) &&
-        hasRedisFailurePattern(view, 'some', 'outages', 'every-nth'),
+        failures.some((judged) => hasErrorClass(judged, 'store-refused')) && hasRedisFailurePattern(view, 'some', 'outages', 'every-nth'),
       title: 'The shared Redis is intermittently unreachable',
     },
     'rejects-everybody': {
@@ -149,7 +147,7 @@ export const cacheUnreachable = {
       detect: {
         component: 'redis',
         // Redis rejected the credentials or the TLS settings in redis.url. Late chats everywhere suggest that it rejects the nodes too.
-        where: (testCase) => isAccessError(testCase, 'store-rejected', 'store-tls') && dataFieldIs(testCase, 'setting', 'redis.url'),
+        where: (judged) => isAccessError(judged, 'store-rejected', 'store-tls') && dataFieldIs(judged, 'setting', 'redis.url'),
         when: ({ view }) => isLateEverywhere(view),
         explains: ({ view }) => [...cacheCasesBlockedByRedis(view), ...casesDelayedOrBlockedByStore(view)],
         facts: ({ failures }) => [

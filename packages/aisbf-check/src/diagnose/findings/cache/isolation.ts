@@ -4,7 +4,7 @@ import { EXPLAIN_ENABLING, scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
-  distinctValues(failures, (testCase) => Object.keys(dataObject(testCase, 'prefixes')));
+  distinctValues(failures, (judged) => Object.keys(dataObject(judged, 'prefixes')));
 
 export const prefixSharedWithEnvironment = {
   id: 'prefix-shared-with-environment',
@@ -115,7 +115,7 @@ export const strayKeys = {
     component: 'redis',
     codes: ['stray-keys'],
     facts({ failures }) {
-      const withDefaultPrefix = failures.filter((testCase) => dataFlag(testCase, 'isDefault'));
+      const withDefaultPrefix = failures.filter((judged) => dataFlag(judged, 'isDefault'));
       return [
         factIfDefined`keys by prefix: ${joinDistinct(failures, 'prefixes')}`,
         factIfDefined`${joinDistinct(withDefaultPrefix, 'default')} is the default prefix`,

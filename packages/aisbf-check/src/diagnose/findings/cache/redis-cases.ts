@@ -3,9 +3,9 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
 import { failurePatternAt } from '../../facts/failure-patterns.js';
 
-export const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
+export const isRedisHealth = (judged: JudgedCase): boolean => isOfCheck(judged, 'redis-health');
 
-export const isCacheMiss = (testCase: JudgedCase): boolean => failedWith(testCase, 'key-nowhere', 'not-served-from-cache');
+export const isCacheMiss = (judged: JudgedCase): boolean => failedWith(judged, 'key-nowhere', 'not-served-from-cache');
 
 export function hasRedisFailurePattern(view: RunView, ...patterns: readonly PatternName[]): boolean {
   const pattern = failurePatternAt(view, 'store', 'redis');

@@ -94,7 +94,7 @@ export const nodeUsesAnotherCache = {
   detect: {
     component: 'node',
     codes: ['key-elsewhere', 'key-nowhere'],
-    where: (testCase, view) => failedWith(testCase, 'key-elsewhere') || !isRedisLosingKeys(view),
+    where: (judged, view) => failedWith(judged, 'key-elsewhere') || !isRedisLosingKeys(view),
     explains: (match) => [...effectsOfOtherPrefix(match), ...affectedCacheReads(match)],
     facts: ({ failures }) => [
       factIfDefined`an entry written through ${nodeNames(failures)} is stored under ${joinDistinct(failures, 'foundUnder')}; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}` ??
@@ -128,7 +128,7 @@ export const nodeUsesAnotherCache = {
       detect: {
         component: 'redis',
         codes: ['not-served-from-cache'],
-        where: (testCase, view) => hasDataField(testCase, 'faultyNode') && !isRedisLosingKeys(view),
+        where: (judged, view) => hasDataField(judged, 'faultyNode') && !isRedisLosingKeys(view),
         suspects: faultyNode,
         facts: ({ failures }) => [...reasonsOf(failures), joinDistinct(failures, 'otherPairs')],
       },
@@ -141,7 +141,7 @@ export const nodeUsesAnotherCache = {
       detect: {
         component: 'redis',
         codes: ['stray-keys'],
-        where: (testCase) => hasDataField(testCase, 'faultyNode'),
+        where: (judged) => hasDataField(judged, 'faultyNode'),
         suspects: faultyNode,
         facts: ({ failures }) => [
           factIfDefined`in 2 of 2 tries, a request made ${joinDistinct(failures, 'faultyNode')} read an otherwise unused key under ${joinDistinct(failures, 'prefix')}`,
@@ -183,8 +183,8 @@ export const responsePrefixDiffersFromFile = {
   detect: {
     component: 'cluster',
     codes: ['key-elsewhere'],
-    where: (testCase) => !dataFlag(testCase, 'isDefault'),
-    splitBy: (testCase) => dataString(testCase, 'foundUnder'),
+    where: (judged) => !dataFlag(judged, 'isDefault'),
+    splitBy: (judged) => dataString(judged, 'foundUnder'),
     when: ({ view, nodes }) => nodes.length > 1 && !someNodeWritesCorrectly(view),
     suspects: () => [responsePrefixSuspect],
     explains: effectsOfOtherPrefix,
@@ -207,7 +207,7 @@ export const responsePrefixIsDefault = {
   detect: {
     component: 'cluster',
     codes: ['key-elsewhere'],
-    where: (testCase) => dataFlag(testCase, 'isDefault'),
+    where: (judged) => dataFlag(judged, 'isDefault'),
     when: ({ view }) => !someNodeWritesCorrectly(view),
     suspects: () => [responsePrefixSuspect],
     explains: effectsOfOtherPrefix,

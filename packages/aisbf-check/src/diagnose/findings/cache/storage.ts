@@ -15,7 +15,7 @@ const missingProviderState = (view: RunView): readonly JudgedCase[] => view.case
 
 /** Vanished keys are an effect too: a full Redis evicts keys, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
-  ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
+  ...cases.filter((judged) => isCacheMiss(judged) || failedWith(judged, 'keys-vanish')),
   ...missingProviderState(view),
   ...cacheCasesBlockedByRedis(view),
 ];
@@ -34,7 +34,7 @@ export const cacheRefusesWrites = {
     codes: ['writes-refused'],
     explains: effectsOfRefusedWrites,
     facts({ failures }) {
-      const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
+      const refusing = failures.filter((judged) => dataNumber(judged, 'refused') > 0);
       return [
         redisErrorFact(failures),
         factIfDefined`${joinDistinct(refusing, 'refused')} of ${highestWithUnit(refusing, 'tried', 'write')} in this run were refused`,
@@ -74,7 +74,7 @@ export const cacheRefusesWrites = {
     },
     'in-part': {
       when: ({ view, failures }) =>
-        failures.some((testCase) => dataFieldIs(testCase, 'cause', 'unknown')) &&
+        failures.some((judged) => dataFieldIs(judged, 'cause', 'unknown')) &&
         hasRedisFailurePattern(view, 'some', 'outages', 'every-nth', 'stopped', 'always'),
       title: 'The shared Redis returns errors',
       firstCheck: 'Look for the quoted error in the log of Redis, or of the proxy in front of it.',
@@ -94,7 +94,7 @@ export const cacheLacksReplicas = {
   detect: {
     component: 'redis',
     codes: ['writes-refused'],
-    where: (testCase) => dataString(testCase, 'words')?.includes('NOREPLICAS') === true,
+    where: (judged) => dataString(judged, 'words')?.includes('NOREPLICAS') === true,
     explains: effectsOfRefusedWrites,
     facts: ({ failures }) => [redisErrorFact(failures)],
     next: suggestRedisCli('INFO replication'),
@@ -113,7 +113,7 @@ export const cacheLosesKeys = {
     component: 'redis',
     codes: ['keys-vanish'],
     explains({ view, failures, cases }) {
-      const hasRestarted = failures.some((testCase) => dataFieldIs(testCase, 'cause', 'restarted'));
+      const hasRestarted = failures.some((judged) => dataFieldIs(judged, 'cause', 'restarted'));
       return [
         ...cases.filter(isCacheMiss),
         ...missingProviderState(view),

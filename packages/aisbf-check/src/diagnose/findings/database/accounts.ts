@@ -21,21 +21,21 @@ import { isNodesAccountRejected, nodesAccountProbes, unusedDatabaseDetection } f
 const EVERY_ACCOUNT_ADVICE =
   'On the MySQL server, check what changed for all accounts: does it require TLS now (`require_secure_transport`), or have the allowed client hosts changed?';
 
-const usesNodesAccount = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'setting', 'mysql.nodesAccount');
+const usesNodesAccount = (judged: JudgedCase): boolean => dataFieldIs(judged, 'setting', 'mysql.nodesAccount');
 
-const isMysqlAccessError = (testCase: JudgedCase): boolean =>
-  isAccessError(testCase) && dataString(testCase, 'setting')?.startsWith('mysql.') === true;
+const isMysqlAccessError = (judged: JudgedCase): boolean =>
+  isAccessError(judged) && dataString(judged, 'setting')?.startsWith('mysql.') === true;
 
-const isLoginRejected = (testCase: JudgedCase): boolean => hasErrorClass(testCase, 'store-rejected', 'store-tls');
+const isLoginRejected = (judged: JudgedCase): boolean => hasErrorClass(judged, 'store-rejected', 'store-tls');
 
 /** True if MySQL rejects this tool's login too, and ran no statement. Two accounts rarely break at once, so the server has changed. */
 function rejectsEveryAccount(view: RunView): boolean {
-  const isOwnLoginRejected = view.cases.some((testCase) => isLoginRejected(testCase) && dataFieldIs(testCase, 'setting', 'mysql.url'));
+  const isOwnLoginRejected = view.cases.some((judged) => isLoginRejected(judged) && dataFieldIs(judged, 'setting', 'mysql.url'));
   return isOwnLoginRejected && !isMysqlServing(view);
 }
 
 const failedWrites = ({ view, cases }: Match): readonly JudgedCase[] =>
-  cases.filter((testCase) => isErrorOfEveryNode(view, testCase) || failedWith(testCase, 'usage-not-written'));
+  cases.filter((judged) => isErrorOfEveryNode(view, judged) || failedWith(judged, 'usage-not-written'));
 
 function quotedRejections({ view, failures, suspects }: Match): readonly JudgedCase[] {
   // Only the variant `since-restart` can match the whole cluster. Its failures are missing rows, and not rejected logins.
@@ -44,13 +44,13 @@ function quotedRejections({ view, failures, suspects }: Match): readonly JudgedC
 }
 
 /** True if MySQL says that it requires TLS, or if it accepted the account only when this run retried with TLS. */
-function demandsTls(view: RunView, testCase: JudgedCase): boolean {
+function demandsTls(view: RunView, judged: JudgedCase): boolean {
   // For a MySQL error, `basis.status` holds the server's error number.
-  const hasErrorNumber = testCase.basis?.status !== undefined;
-  const isTlsErrorWithoutNumber = hasErrorClass(testCase, 'store-tls') && !hasErrorNumber;
+  const hasErrorNumber = judged.basis?.status !== undefined;
+  const isTlsErrorWithoutNumber = hasErrorClass(judged, 'store-tls') && !hasErrorNumber;
   // If the cluster file declares no TLS, such an error means that the retry with TLS succeeded.
   const isAcceptedOverTls = isTlsErrorWithoutNumber && view.ctx.cluster.mysql?.tls === undefined;
-  return isAcceptedOverTls || storeErrorMatches(testCase, /insecure transport/);
+  return isAcceptedOverTls || storeErrorMatches(judged, /insecure transport/);
 }
 
 const nodesAccountExplanation: Explanation = {
@@ -63,7 +63,7 @@ const nodesAccountExplanation: Explanation = {
 
 const accessDenied = (errorClass: ErrorClass): Detection => ({
   component: 'setting',
-  where: (testCase) => isAccessError(testCase, errorClass),
+  where: (judged) => isAccessError(judged, errorClass),
   splitBy: storeNameOf,
   facts: ({ failures }) => [
     factIfDefined`${joinDistinct(failures, storeNameOf)} said: ${storeMessages(failures)}`,
@@ -72,7 +72,7 @@ const accessDenied = (errorClass: ErrorClass): Detection => ({
   next: suggestDoctor,
 });
 
-const isAboutRedis = ({ failures }: Match): boolean => failures.some((testCase) => storeNameOf(testCase) === 'Redis');
+const isAboutRedis = ({ failures }: Match): boolean => failures.some((judged) => storeNameOf(judged) === 'Redis');
 
 export const nodesAccountRejected = {
   id: 'nodes-account-rejected',
@@ -92,7 +92,7 @@ export const nodesAccountRejected = {
   outranks: ['no-node-reaches-database'],
   detect: {
     component: 'mysql',
-    where: (testCase) => isAccessError(testCase) && usesNodesAccount(testCase),
+    where: (judged) => isAccessError(judged) && usesNodesAccount(judged),
     when: ({ view }) => failedDatabaseLookups(view).length > 0,
     ...nodesAccountExplanation,
   },
@@ -131,10 +131,10 @@ export const nodesAccountRejected = {
       // This is the fault of `every-account`, for a cluster file that does not declare the nodes' account.
       detect: {
         component: 'mysql',
-        where: (testCase, view) => isMysqlAccessError(testCase) && isLoginRejected(testCase) && !isMysqlServing(view),
+        where: (judged, view) => isMysqlAccessError(judged) && isLoginRejected(judged) && !isMysqlServing(view),
         when: ({ view, cases }) =>
           userCasesIfNonePassed(view).length > 0 &&
-          cases.some((testCase) => isErrorOfEveryNode(view, testCase)) &&
+          cases.some((judged) => isErrorOfEveryNode(view, judged)) &&
           !cases.some(usesNodesAccount),
         ...nodesAccountExplanation,
         suspects: () => [mysqlSuspect],
@@ -151,12 +151,12 @@ export const nodesAccountRejected = {
       },
     },
     'tls-only': {
-      refinesWhen: (match) => quotedRejections(match).some((testCase) => demandsTls(match.view, testCase)),
+      refinesWhen: (match) => quotedRejections(match).some((judged) => demandsTls(match.view, judged)),
       title: 'MySQL requires TLS, and the nodes connect without it',
       firstCheck: 'On the MySQL server, run `SELECT @@require_secure_transport` and look for `REQUIRE SSL` in `SHOW CREATE USER`.',
     },
     'locked-or-expired': {
-      refinesWhen: (match) => quotedRejections(match).some((testCase) => usesNodesAccount(testCase) && isAccountLocked(testCase)),
+      refinesWhen: (match) => quotedRejections(match).some((judged) => usesNodesAccount(judged) && isAccountLocked(judged)),
       title: "The nodes' MySQL account is locked or has expired",
       firstCheck: 'On the MySQL server, run `SHOW CREATE USER` for `database.mysql_user`, then unlock the account or renew its password.',
     },

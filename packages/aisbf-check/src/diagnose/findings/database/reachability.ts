@@ -37,24 +37,23 @@ const mishandlesMadeUpToken = (judged: JudgedCase): boolean =>
 
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
-  const isEffectOfRejectedStatement = (testCase: JudgedCase): boolean =>
-    hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase);
+  const isEffectOfRejectedStatement = (judged: JudgedCase): boolean => hasCode(judged, 'query-failed') || isErrorOfEveryNode(view, judged);
   // A login to the dashboard needs MySQL too, because the node first looks for the account among the users.
   const sessions = casesOfCheck(view, 'dashboard-session');
   return [
-    ...cases.filter((testCase) => unresponsiveStoreOf(testCase) === 'mysql' || isOfCheck(testCase, 'shared-database')),
+    ...cases.filter((judged) => unresponsiveStoreOf(judged) === 'mysql' || isOfCheck(judged, 'shared-database')),
     ...(rejectsStatements ? cases.filter(isEffectOfRejectedStatement) : []),
     ...userCasesIfNonePassed(view),
     ...casesDelayedOrBlockedByStore(view),
     ...cases.filter(mishandlesMadeUpToken),
-    ...sessions.filter((testCase) => failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase)),
+    ...sessions.filter((judged) => failedWith(judged, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(judged)),
   ];
 }
 
 const serverSaid =
   (pattern: RegExp) =>
   ({ failures }: Match): boolean =>
-    failures.some((testCase) => storeErrorMatches(testCase, pattern));
+    failures.some((judged) => storeErrorMatches(judged, pattern));
 
 /** True for a server error in a test case with a user's token or without an identity. A node looks up even a made-up token in MySQL. */
 const isFailedTokenLookUp = (judged: JudgedCase, view: RunView): boolean =>
@@ -72,14 +71,13 @@ const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
  */
 function failsOnlyUserTokens({ view, cases }: Match): boolean {
   const users = userTokenProbes(view, cases);
-  const acceptsGlobalToken = cases.some((testCase) => isTokenProbe(testCase) && !users.includes(testCase) && isPassedCase(testCase));
+  const acceptsGlobalToken = cases.some((judged) => isTokenProbe(judged) && !users.includes(judged) && isPassedCase(judged));
   return acceptsGlobalToken && users.length > 0 && users.every(failsOrHangs);
 }
 
-const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
-  isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
+const isUnreachableFromHere = (judged: JudgedCase): boolean => isOfCheck(judged, 'shared-database') && hasCode(judged, 'store-unreachable');
 
-const failsOrIsBlocked = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlockedByOtherFailure(testCase);
+const failsOrIsBlocked = (judged: JudgedCase): boolean => failsOrHangs(judged) || isBlockedByOtherFailure(judged);
 
 const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
 
@@ -97,10 +95,10 @@ function userRequestsFact(view: RunView): string | undefined {
 /** True if MySQL never responded here, and a node served a user after that was first seen. A node looks up a user's token for every request. */
 function servesUsersMeanwhile({ view, failures }: Match): boolean {
   if (isMysqlServing(view) || !userTokenProbes(view, view.cases).some(isPassedCase)) return false;
-  const firstFailureMs = Math.min(...failures.flatMap((testCase) => requestEndTimesOf(view, testCase)));
+  const firstFailureMs = Math.min(...failures.flatMap((judged) => requestEndTimesOf(view, judged)));
   const servedToUsers = view.cases
-    .filter((testCase) => isDirect(testCase) && isUserCase(view, testCase) && isPassedCase(testCase))
-    .filter((testCase) => isTokenProbe(testCase) || isChat(testCase));
+    .filter((judged) => isDirect(judged) && isUserCase(view, judged) && isPassedCase(judged))
+    .filter((judged) => isTokenProbe(judged) || isChat(judged));
   return servedToUsers.some(({ result: { evidence } }) => (view.responses.get(evidence[0] ?? '')?.atMs ?? 0) > firstFailureMs);
 }
 
@@ -142,7 +140,7 @@ export const databaseUnreachable = {
     component: 'mysql',
     // A failed statement counts too, because a server can accept connections and refuse every statement.
     // Examples are a Galera server that has lost its cluster, and a proxy without servers.
-    where: (testCase) => isUnreachableFromHere(testCase) || (isFailedStatement(testCase) && !isMissingInSchema(testCase)),
+    where: (judged) => isUnreachableFromHere(judged) || (isFailedStatement(judged) && !isMissingInSchema(judged)),
     explains: effectsOfUnreachableDatabase,
     facts: ({ view, failures }) => [
       factIfDefined`MySQL probes failed: ${storeErrors(failures)}`,
@@ -153,7 +151,7 @@ export const databaseUnreachable = {
   },
   variants: {
     'times-out': {
-      when: ({ failures }) => failures.every((testCase) => hasErrorClass(testCase, 'store-timeout')),
+      when: ({ failures }) => failures.every((judged) => hasErrorClass(judged, 'store-timeout')),
       title: 'The shared MySQL times out',
     },
     'from-here': {
@@ -172,7 +170,7 @@ export const databaseUnreachable = {
       firstCheck: "Compare the host and port of mysql.url with those in a node's aisbf.json, then connect to them from this machine.",
     },
     'rejects-commands': {
-      when: ({ failures }) => failures.some((testCase) => failedWith(testCase, 'query-failed') || hasErrorClass(testCase, 'store-unready')),
+      when: ({ failures }) => failures.some((judged) => failedWith(judged, 'query-failed') || hasErrorClass(judged, 'store-unready')),
       title: 'The shared MySQL refuses statements',
       firstCheck: 'Look for the quoted error in the log of MySQL, or of the proxy in front of it.',
     },
@@ -220,7 +218,7 @@ export const nodeCannotReachDatabase = {
       userTokenProbes(match.view, match.view.cases).some(isPassedCase) &&
       !match.view.cases.some(isUnreachableFromHere) &&
       // The health endpoint and GET / need no database. If they fail too, the database is not the cause.
-      !match.cases.some((testCase) => isOfCheck(testCase, 'node-health') && failedWith(testCase, 'unexpected-status')),
+      !match.cases.some((judged) => isOfCheck(judged, 'node-health') && failedWith(judged, 'unexpected-status')),
     explains: (match) => [
       ...match.cases.filter(failsOrIsBlocked),
       ...casesWithoutPeerNodes(match.view),
@@ -250,7 +248,7 @@ export const noNodeReachesDatabase = {
     when(match) {
       const { view } = match;
       if (!failsEveryTokenLookUp(match) && !failsOnlyUserTokens(match)) return false;
-      const madeUp = view.cases.filter((testCase) => isMadeUpTokenProbe(testCase) && !dataFieldIs(testCase, 'because', 'waited-too-long'));
+      const madeUp = view.cases.filter((judged) => isMadeUpTokenProbe(judged) && !dataFieldIs(judged, 'because', 'waited-too-long'));
       const lookUps = [...userTokenProbes(view, view.cases), ...madeUp];
       const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cases.some(isUnreachableFromHere);
       return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
@@ -260,7 +258,7 @@ export const noNodeReachesDatabase = {
     explains: (match) => [
       ...match.cases.filter(failsOrIsBlocked),
       ...casesWithoutPeerNodes(match.view),
-      ...match.view.cases.filter((testCase) => (!hasNode(testCase) && failsOrIsBlocked(testCase)) || failedWith(testCase, 'login-failed')),
+      ...match.view.cases.filter((judged) => (!hasNode(judged) && failsOrIsBlocked(judged)) || failedWith(judged, 'login-failed')),
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],

@@ -22,17 +22,15 @@ import { blockedCases } from '../effects.js';
 import { areAllAmongFailures, someFailureHasCode, someFailureHasData } from '../match-queries.js';
 import { suggestSql } from '../next-commands.js';
 
-const isDatabaseStateCase = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
+const isDatabaseStateCase = (judged: JudgedCase): boolean => isOfCheck(judged, 'database-state');
 
-const isSharedDatabaseCaseOfNode = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
+const isSharedDatabaseCaseOfNode = (judged: JudgedCase): boolean => isOfCheck(judged, 'shared-database') && hasNode(judged);
 
-const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseStateCase(testCase) && dataFlag(testCase, 'readOnly');
+const isReadOnlyServer = (judged: JudgedCase): boolean => isDatabaseStateCase(judged) && dataFlag(judged, 'readOnly');
 
 /** True if an account reached its own connection limit (errors 1226 and 1203), while the server itself refused no connection. */
 const isLimitOfAccount = ({ failures }: Match): boolean =>
-  failures.every(
-    (testCase) => storeErrorMatches(testCase, /has exceeded the|'max_user_connections'/) && dataNumber(testCase, 'refused') === 0,
-  );
+  failures.every((judged) => storeErrorMatches(judged, /has exceeded the|'max_user_connections'/) && dataNumber(judged, 'refused') === 0);
 
 const mysqlSaid = (failures: readonly JudgedCase[]): string | undefined => factIfDefined`MySQL said: ${joinDistinct(failures, 'message')}`;
 
@@ -47,7 +45,7 @@ function effectsOfSlowDatabase(match: Match): readonly JudgedCase[] {
   // A node writes the usage of every chat to its database, so any request can be late. A slow database explains no errors, though.
   const lateCases = cases.filter(isSlowOrTimedOut);
   const blocked = lateCases.length > 0 ? blockedCases(match) : [];
-  const databaseStalls = cases.some((testCase) => dataFlag(testCase, 'stalls') || hasCode(testCase, 'slow-writes'));
+  const databaseStalls = cases.some((judged) => dataFlag(judged, 'stalls') || hasCode(judged, 'slow-writes'));
   const pausesOfNodes = databaseStalls ? casesOfCheck(view, 'node-health').filter(failsWith('pauses')) : [];
   return [...lateCases, ...blocked, ...pausesOfNodes];
 }
@@ -66,12 +64,12 @@ export const databaseConnectionLimit = {
     codes: ['connection-limit'],
     where: isDatabaseStateCase,
     explains: ({ view, cases }) => [
-      ...cases.filter((testCase) => hasErrorClass(testCase, 'store-connection-limit')),
+      ...cases.filter((judged) => hasErrorClass(judged, 'store-connection-limit')),
       ...effectsOfFailedDbLookups(view),
     ],
     facts({ view, failures }) {
-      const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
-      const limited = failures.filter((testCase) => dataNumber(testCase, 'maxConnections') > 0);
+      const refusing = failures.filter((judged) => dataNumber(judged, 'refused') > 0);
+      const limited = failures.filter((judged) => dataNumber(judged, 'maxConnections') > 0);
       return [
         factIfDefined`${mysqlSaid(failures)} (for the account in ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
         factIfDefined`MySQL reports that it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
@@ -99,10 +97,10 @@ export const databaseConnectionLimit = {
       suspects: ({ failures }) => [settingSuspect(joinDistinct(failures, 'setting') ?? '')],
       explains: ({ cases }) =>
         cases.filter(
-          (testCase) =>
-            unresponsiveStoreOf(testCase) === 'mysql' ||
-            isOfCheck(testCase, 'shared-database') ||
-            hasErrorClass(testCase, 'store-connection-limit'),
+          (judged) =>
+            unresponsiveStoreOf(judged) === 'mysql' ||
+            isOfCheck(judged, 'shared-database') ||
+            hasErrorClass(judged, 'store-connection-limit'),
         ),
       severity: 'error',
       fix: 'harness',
@@ -125,7 +123,7 @@ export const databaseInterruptsNodes = {
     codes: ['connections-killed', 'statements-aborted', 'restarted'],
     explains: (match) => [
       ...match.cases.filter(
-        (testCase) => isNodesOwnError(testCase) || unresponsiveStoreOf(testCase) === 'mysql' || hasCode(testCase, 'query-failed'),
+        (judged) => isNodesOwnError(judged) || unresponsiveStoreOf(judged) === 'mysql' || hasCode(judged, 'query-failed'),
       ),
       ...match.cases.filter(failsWith('usage-not-written', 'usage-lost')),
       ...blockedCases(match),
@@ -162,7 +160,7 @@ export const databaseReadOnly = {
     codes: ['read-only'],
     where: isDatabaseStateCase,
     explains: ({ view, cases }) => [
-      ...cases.filter((testCase) => isSharedDatabaseCaseOfNode(testCase) || hasErrorClass(testCase, 'store-read-only')),
+      ...cases.filter((judged) => isSharedDatabaseCaseOfNode(judged) || hasErrorClass(judged, 'store-read-only')),
       ...effectsOfFailedDbLookups(view),
     ],
     facts: ({ view, failures }) => [mysqlSaid(failures), failedLookUpsFact(view)],
@@ -174,7 +172,7 @@ export const databaseReadOnly = {
       // `rung: 'spends'` marks the test case that sends a chat and looks for its usage row.
       // If that row arrives in a read-only server, the server must be a replica.
       when: ({ view }) =>
-        casesOfCheck(view, 'shared-database').some((testCase) => dataFieldIs(testCase, 'rung', 'spends') && isPassedCase(testCase)),
+        casesOfCheck(view, 'shared-database').some((judged) => dataFieldIs(judged, 'rung', 'spends') && isPassedCase(judged)),
       suspects: ({ failures }) => [settingSuspect(joinDistinct(failures, 'setting') ?? '')],
       facts: ({ view, failures }) => [
         mysqlSaid(failures),
@@ -248,7 +246,7 @@ export const databaseSlow = {
         'Run SHOW FULL PROCESSLIST several times in a row: which session is present whenever others are waiting? Then look for disk and CPU stalls on the server.',
     },
     connecting: {
-      when: ({ failures }) => failures.some((testCase) => dataNumber(testCase, 'connectMs') > dataNumber(testCase, 'statementMs')),
+      when: ({ failures }) => failures.some((judged) => dataNumber(judged, 'connectMs') > dataNumber(judged, 'statementMs')),
       title: 'The shared MySQL is slow to accept connections ({ms} ms)',
       firstCheck:
         'Check whether MySQL looks up the names of its clients (`skip_name_resolve` is off and DNS is slow). Then check its `init_connect` and its load.',
@@ -268,10 +266,7 @@ export const databaseTableLocked = {
   detect: {
     component: 'mysql',
     codes: ['table-locked', 'lock-released'],
-    explains: ({ view, cases }) => [
-      ...cases.filter((testCase) => hasErrorClass(testCase, 'store-locked')),
-      ...effectsOfFailedDbLookups(view),
-    ],
+    explains: ({ view, cases }) => [...cases.filter((judged) => hasErrorClass(judged, 'store-locked')), ...effectsOfFailedDbLookups(view)],
     facts({ view, failures }) {
       const releasedLocks = failures.filter(failsWith('lock-released'));
       const releasedLocksFact = joinDistinct(releasedLocks, ({ result }) => result.reason);
@@ -283,7 +278,7 @@ export const databaseTableLocked = {
   values: { tables: listFromFailures('tables') },
   variants: {
     writes: {
-      when: ({ failures }) => failures.some((testCase) => !dataFlag(testCase, 'blocksReads')),
+      when: ({ failures }) => failures.some((judged) => !dataFlag(judged, 'blocksReads')),
       title: 'MySQL rows locked, writes wait: {tables}',
     },
     released: {

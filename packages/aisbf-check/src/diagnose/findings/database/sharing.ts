@@ -41,15 +41,13 @@ const identifyServer = suggestSql(
 const seesSeveralSchemas = (view: RunView): boolean => view.cases.some(failsWith('schema-visible-twice'));
 
 /** True if the node knows tokens that existed before the run, as a node on a copy of the database does. */
-const knowsOldTokens = (testCase: JudgedCase): boolean => dataFlag(testCase, 'knowsDeclaredToken');
+const knowsOldTokens = (judged: JudgedCase): boolean => dataFlag(judged, 'knowsDeclaredToken');
 
-const isRejectedUserToken = (view: RunView, testCase: JudgedCase): boolean => isTokenProbe(testCase) && isUserTokenUnknown(view, testCase);
+const isRejectedUserToken = (view: RunView, judged: JudgedCase): boolean => isTokenProbe(judged) && isUserTokenUnknown(view, judged);
 
 function missingRowFacts(match: Match): readonly (string | undefined)[] {
   const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
-  const [visits, chats] = partition(match.cases.filter(failsWith('usage-not-written')), (testCase) =>
-    dataFieldIs(testCase, 'rung', 'visit'),
-  );
+  const [visits, chats] = partition(match.cases.filter(failsWith('usage-not-written')), (judged) => dataFieldIs(judged, 'rung', 'visit'));
   return [
     factIfDefined`a canary row written to the declared database is not visible to ${nodesWith('row-not-seen')}`,
     factIfDefined`a token that is active in the declared database is unknown to ${nodesWith('token-unknown')}`,
@@ -60,12 +58,12 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
 }
 
 const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
-  ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
+  ...match.cases.filter((judged) => isEffectOfOtherDatabase(match.view, judged)),
   ...affectedBalancerChats(match, (chat) => isUserTokenUnknown(match.view, chat)),
   ...affectedBalancerReads(match),
 ];
 
-const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((testCase) => casesIfAllUsersUnknown(view).has(testCase));
+const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((judged) => casesIfAllUsersUnknown(view).has(judged));
 
 /** A token that was created in a dashboard with another database is unknown to every node. */
 function isEffectOfOtherDashboard(view: RunView, judged: JudgedCase): boolean {
@@ -111,8 +109,8 @@ export const nodeOnAnotherDatabase = {
       // A token is a row of the database. If one node lacks a token that the other nodes have, that node reads another database.
       detect: {
         component: 'node',
-        where: (testCase, view) =>
-          isRejectedUserToken(view, testCase) && passesOnMostNodes(view, testCase) && isOnTokenCheckingNode(view, testCase),
+        where: (judged, view) =>
+          isRejectedUserToken(view, judged) && passesOnMostNodes(view, judged) && isOnTokenCheckingNode(view, judged),
         when(match) {
           const { view, cases } = match;
           const acceptedByOthers = userTokenProbes(view, cases).filter((probe) => passesOnMostNodes(view, probe));
@@ -204,13 +202,13 @@ export const dashboardOnAnotherDatabase = {
   detect: {
     component: 'cluster',
     codes: ['dashboard-elsewhere'],
-    where: (testCase) => !hasDataField(testCase, 'upstreams'),
+    where: (judged) => !hasDataField(judged, 'upstreams'),
     suspects: () => [settingSuspect('database of the dashboard')],
-    explains: ({ view }) => view.cases.filter((testCase) => isEffectOfOtherDashboard(view, testCase)),
+    explains: ({ view }) => view.cases.filter((judged) => isEffectOfOtherDashboard(view, judged)),
     facts: ({ view, failures }) => [
       ...reasonsOf(failures),
       'the same request to a node leaves its row there',
-      factIfDefined`the nodes do not know the token of ${identityNames(view.cases.filter((testCase) => isRejectedUserToken(view, testCase)))}, as if it was created in that dashboard`,
+      factIfDefined`the nodes do not know the token of ${identityNames(view.cases.filter((judged) => isRejectedUserToken(view, judged)))}, as if it was created in that dashboard`,
     ],
   },
 } as const satisfies FindingDefinition;

@@ -9,8 +9,8 @@ import { factIfDefined, highestInSeconds, joinDistinct } from '../../phrases/fac
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 
-const isAboutRevokedToken = (testCase: JudgedCase): boolean =>
-  isOfCheck(testCase, 'revocation') && dataFieldIs(testCase, 'change', 'switched-off', 'deleted');
+const isAboutRevokedToken = (judged: JudgedCase): boolean =>
+  isOfCheck(judged, 'revocation') && dataFieldIs(judged, 'change', 'switched-off', 'deleted');
 
 function lateChangeFact(judged: JudgedCase, changedItem: 'token' | 'rotation'): string | undefined {
   const seconds = highestInSeconds(judged, 'withinMs');
@@ -19,30 +19,30 @@ function lateChangeFact(judged: JudgedCase, changedItem: 'token' | 'rotation'): 
 }
 
 /** True if a node reported a change as made, but the change did not reach the database. */
-const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
+const isNotStored = (judged: JudgedCase): boolean => dataFieldIs(judged, 'stored', false);
 
 const unstoredChangeFact = (judged: JudgedCase): string | undefined =>
   factIfDefined`${judged.test.node} reported a rotation as ${dataString(judged, 'change')}, but the declared database does not show it`;
 
 function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
-  const [tokenFailures, rotationFailures] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));
+  const [tokenFailures, rotationFailures] = partition(failures, (judged) => isOfCheck(judged, 'revocation'));
   return [
-    ...tokenFailures.map((testCase) => lateChangeFact(testCase, 'token')),
-    ...rotationFailures.filter((testCase) => !isNotStored(testCase)).map((testCase) => lateChangeFact(testCase, 'rotation')),
+    ...tokenFailures.map((judged) => lateChangeFact(judged, 'token')),
+    ...rotationFailures.filter((judged) => !isNotStored(judged)).map((judged) => lateChangeFact(judged, 'rotation')),
     ...failures.filter(isNotStored).map(unstoredChangeFact),
   ];
 }
 
-const readsSharedDatabase = (testCase: JudgedCase, view: RunView): boolean =>
-  isOnTokenCheckingNode(view, testCase) && !isOnOtherDatabase(view, testCase);
+const readsSharedDatabase = (judged: JudgedCase, view: RunView): boolean =>
+  isOnTokenCheckingNode(view, judged) && !isOnOtherDatabase(view, judged);
 
-const isUnknownUserRoute = (testCase: JudgedCase): boolean =>
-  isUnknownRoute(testCase) && dataString(testCase, 'kind')?.startsWith('user-') === true;
+const isUnknownUserRoute = (judged: JudgedCase): boolean =>
+  isUnknownRoute(judged) && dataString(judged, 'kind')?.startsWith('user-') === true;
 
-function showsStaleConfiguration(testCase: JudgedCase, view: RunView): boolean {
-  if (isOfCheck(testCase, 'same-user-config')) return failedWith(testCase, 'not-as-declared', 'differs', 'differs-no-majority');
+function showsStaleConfiguration(judged: JudgedCase, view: RunView): boolean {
+  if (isOfCheck(judged, 'same-user-config')) return failedWith(judged, 'not-as-declared', 'differs', 'differs-no-majority');
   // All nodes share one database. If one node knows a user's route and another does not, the latter has outdated configuration.
-  return isUnknownUserRoute(testCase) && isChat(testCase) && passesOnSomeNode(view, testCase);
+  return isUnknownUserRoute(judged) && isChat(judged) && passesOnSomeNode(view, judged);
 }
 
 function effectsOfStaleConfiguration(match: Match): readonly JudgedCase[] {
@@ -51,7 +51,7 @@ function effectsOfStaleConfiguration(match: Match): readonly JudgedCase[] {
   const casesOfAffectedUsers = cases.filter(({ test }) => identities.has(test.identity));
   return [
     ...(failures.some(isChat)
-      ? casesOfAffectedUsers.filter((testCase) => isUnknownUserRoute(testCase) || isBlockedByOtherFailure(testCase))
+      ? casesOfAffectedUsers.filter((judged) => isUnknownUserRoute(judged) || isBlockedByOtherFailure(judged))
       : []),
     ...affectedBalancerChats(match, isUnknownUserRoute),
     ...(isOnEveryNode ? [] : affectedBalancerReads(match)),
@@ -75,9 +75,9 @@ export const nodeKeepsRevokedTokens = {
   detect: {
     component: 'node',
     codes: ['change-not-seen'],
-    where: (testCase, view) => isAboutRevokedToken(testCase) && !isOnOtherDatabase(view, testCase),
-    comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
-    facts: ({ failures }) => [...failures.map((testCase) => lateChangeFact(testCase, 'token')), 'a new token was accepted in time'],
+    where: (judged, view) => isAboutRevokedToken(judged) && !isOnOtherDatabase(view, judged),
+    comparable: (judged, view) => isOnTokenCheckingNode(view, judged),
+    facts: ({ failures }) => [...failures.map((judged) => lateChangeFact(judged, 'token')), 'a new token was accepted in time'],
   },
   values: { seconds: ({ failures }) => highestInSeconds(failures, 'withinMs') },
 } as const satisfies FindingDefinition;
@@ -97,9 +97,9 @@ export const nodeShowsChangesLate = {
     component: 'node',
     codes: ['change-not-seen'],
     // The check `revocation` also tests that a new token is accepted in time. Revoked tokens have their own finding, above.
-    where: (testCase, view) =>
-      isOfCheck(testCase, 'config-convergence', 'revocation') && !isAboutRevokedToken(testCase) && !isOnOtherDatabase(view, testCase),
-    comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
+    where: (judged, view) =>
+      isOfCheck(judged, 'config-convergence', 'revocation') && !isAboutRevokedToken(judged) && !isOnOtherDatabase(view, judged),
+    comparable: (judged, view) => isOnTokenCheckingNode(view, judged),
     facts: lateChangeFacts,
   },
   values: { seconds: ({ failures }) => highestInSeconds(failures, 'withinMs') },
@@ -124,7 +124,7 @@ export const nodeStaleUserConfig = {
     component: 'node',
     where: showsStaleConfiguration,
     combine: false,
-    when: ({ view, cases }) => cases.some((testCase) => readsSharedDatabase(testCase, view)),
+    when: ({ view, cases }) => cases.some((judged) => readsSharedDatabase(judged, view)),
     comparable: readsSharedDatabase,
     explains: effectsOfStaleConfiguration,
     facts({ failures }) {

@@ -45,7 +45,7 @@ export const databaseTableUnusable = {
     codes: ['table-unreadable'],
     when: ({ view }) => !isMysqlIntermittent(view),
     explains: (match) => [
-      ...match.cases.filter((testCase) => isNodesOwnError(testCase) || failedWith(testCase, 'query-failed')),
+      ...match.cases.filter((judged) => isNodesOwnError(judged) || failedWith(judged, 'query-failed')),
       ...blockedCases(match),
     ],
   },
@@ -68,7 +68,7 @@ export const databaseTableUnusable = {
         component: 'mysql',
         codes: ['usage-lost'],
         // If the result blames one node, the next finding applies instead.
-        where: (testCase) => !hasDataField(testCase, 'faultyNode'),
+        where: (judged) => !hasDataField(judged, 'faultyNode'),
         next: watchUsageRows,
       },
     },
@@ -86,7 +86,7 @@ export const nodeLosesUsageRows = {
   detect: {
     component: 'mysql',
     codes: ['usage-lost'],
-    where: (testCase) => hasDataField(testCase, 'faultyNode'),
+    where: (judged) => hasDataField(judged, 'faultyNode'),
     suspects: faultyNode,
     next: watchUsageRows,
   },
@@ -116,12 +116,12 @@ export const schemaBehind = {
   detect: {
     component: 'mysql',
     codes: ['schema-incomplete', 'query-failed'],
-    where(testCase) {
-      const isFoundInDatabase = failedWith(testCase, 'schema-incomplete') && !hasNode(testCase);
-      return isFoundInDatabase || (isFailedStatement(testCase) && isMissingInSchema(testCase));
+    where(judged) {
+      const isFoundInDatabase = failedWith(judged, 'schema-incomplete') && !hasNode(judged);
+      return isFoundInDatabase || (isFailedStatement(judged) && isMissingInSchema(judged));
     },
     explains: ({ view, cases }) => [
-      ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
+      ...cases.filter((judged) => hasCode(judged, 'query-failed') || isErrorOfEveryNode(view, judged)),
       ...userCasesIfNonePassed(view),
     ],
     facts: ({ failures }) => [
@@ -145,16 +145,14 @@ export const schemaVisibleTwice = {
     suspects: () => [nodesAccountSuspect],
     // A node loses MySQL if it starts while its account sees several schemas. The failures of such a node are side effects.
     explains({ view, cases }) {
-      const onOtherDatabase = cases.filter((testCase) => isOnOtherDatabase(view, testCase));
+      const onOtherDatabase = cases.filter((judged) => isOnOtherDatabase(view, judged));
       if (onOtherDatabase.length === 0) return [];
-      const rejectsUsers = onOtherDatabase.some((testCase) => isUserTokenUnknown(view, testCase));
-      return cases.filter(
-        (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
-      );
+      const rejectsUsers = onOtherDatabase.some((judged) => isUserTokenUnknown(view, judged));
+      return cases.filter((judged) => isEffectOfOtherDatabase(view, judged) || (rejectsUsers && failedWith(judged, 'balancer-failed')));
     },
     facts: ({ view, failures, cases }) => [
       factIfDefined`it sees ${joinDistinct(failures, 'schemas')}; at startup a node looks for its tables in all of them, and then stops using MySQL`,
-      factIfDefined`already disconnected from the shared database: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
+      factIfDefined`already disconnected from the shared database: ${nodeNames(cases.filter((judged) => isOnOtherDatabase(view, judged)))}` ??
         'the running nodes still use the database because they started earlier',
     ],
   },

@@ -5,14 +5,13 @@ import { casesIfAllUsersUnknown, isEffectOfOtherDatabase, isUserTokenUnknown } f
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
-export const missesSharedRow = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written');
+export const missesSharedRow = (judged: JudgedCase): boolean => failedWith(judged, 'row-not-seen', 'token-unknown', 'usage-not-written');
 
 /** True if the test case was run on a node whose responses can show which database it uses. */
-export function canShowDatabase(testCase: JudgedCase, view: RunView): boolean {
-  const { status } = testCase.result;
+export function canShowDatabase(judged: JudgedCase, view: RunView): boolean {
+  const { status } = judged.result;
   const wasRun = status !== 'not-evaluated' && status !== 'not-applicable';
-  return isOnTokenCheckingNode(view, testCase) && wasRun;
+  return isOnTokenCheckingNode(view, judged) && wasRun;
 }
 
 /** This step of the shared-database check logs in with the nodes' MySQL account, and lists the visible schemas. */
@@ -25,15 +24,15 @@ export const isNodesAccountRejected = (view: RunView): boolean => nodesAccountPr
 
 export const unusedDatabaseDetection: Detection = {
   component: 'node',
-  where: (testCase, view) => missesSharedRow(testCase) || casesIfAllUsersUnknown(view).has(testCase),
+  where: (judged, view) => missesSharedRow(judged) || casesIfAllUsersUnknown(view).has(judged),
   onNodes: 'all',
   comparable: canShowDatabase,
   // If nodes reject users, the requests through the balancer fail too.
   explains({ view }) {
     const allTestCases = view.cases;
-    const rejectsUsers = allTestCases.some((testCase) => isUserTokenUnknown(view, testCase));
+    const rejectsUsers = allTestCases.some((judged) => isUserTokenUnknown(view, judged));
     return allTestCases.filter(
-      (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
+      (judged) => isEffectOfOtherDatabase(view, judged) || (rejectsUsers && failedWith(judged, 'balancer-failed')),
     );
   },
 };

@@ -38,11 +38,11 @@ const OUTAGE_CAUSES: Wording['likely'] = [
 const DEPLOYMENT_ADVICE =
   'Check whether {suspects} restarted during the run, and why. A deployment looks the same; if one was running, run again after it.';
 
-const outagesIn = memoizePerObject((view: RunView) => view.cases.filter((testCase) => dataFieldIs(testCase, 'pattern', 'outages')));
+const outagesIn = memoizePerObject((view: RunView) => view.cases.filter((judged) => dataFieldIs(judged, 'pattern', 'outages')));
 
 function goDownInTurn(view: RunView): boolean {
   // The end of a test case's first request serves as the start of the outage.
-  const outageStartsMs = outagesIn(view).map((testCase) => requestEndTimesOf(view, testCase)[0]);
+  const outageStartsMs = outagesIn(view).map((judged) => requestEndTimesOf(view, judged)[0]);
   return areStaggered(outageStartsMs.filter((startMs) => startMs !== undefined));
 }
 
@@ -52,18 +52,18 @@ function isCommonOutage(view: RunView): boolean {
 }
 
 function isRollingUpdate({ view, failures }: Match): boolean {
-  const hasOneOutageEach = failures.every((testCase) => dataNumber(testCase, 'outages') === 1);
-  const stillDown = failures.filter((testCase) => !dataFlag(testCase, 'isBack'));
+  const hasOneOutageEach = failures.every((judged) => dataNumber(judged, 'outages') === 1);
+  const stillDown = failures.filter((judged) => !dataFlag(judged, 'isBack'));
   return hasOneOutageEach && stillDown.length <= 1 && goDownInTurn(view);
 }
 
-const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => dataNumber(testCase, 'outages') <= 1);
+const wentDownOnce = ({ failures }: Match): boolean => failures.every((judged) => dataNumber(judged, 'outages') <= 1);
 
 function effectsOfOutages(match: Match): readonly JudgedCase[] {
   const { view, cases, isOnEveryNode } = match;
   return [
     ...[...cases, ...casesServedByNodes(match)].filter(failsWith('no-answer')),
-    ...view.cases.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servingNodeOf(testCase))),
+    ...view.cases.filter((judged) => failedWith(judged, 'garbage') && isCutByOutage(view, judged, servingNodeOf(judged))),
     ...effectsOfLostRequests(match),
     ...(isOnEveryNode ? view.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
     // During a rolling update, the nodes are expected to run different versions.
@@ -132,7 +132,7 @@ export const nodeComesAndGoes = {
   detect: {
     component: 'node',
     codes: ['no-answer'],
-    where: (testCase) => dataFieldIs(testCase, 'pattern', 'outages'),
+    where: (judged) => dataFieldIs(judged, 'pattern', 'outages'),
     // If every node goes down at once, the cause is something that they share.
     when: ({ view }) => !isCommonOutage(view),
     explains: effectsOfOutages,
@@ -155,7 +155,7 @@ export const nodeComesAndGoes = {
       firstCheck: DEPLOYMENT_ADVICE,
     },
     'for-good': {
-      when: (match) => wentDownOnce(match) && match.failures.some((testCase) => dataFieldIs(testCase, 'isBack', false)),
+      when: (match) => wentDownOnce(match) && match.failures.some((judged) => dataFieldIs(judged, 'isBack', false)),
       title: { one: '{suspect} became unreachable during the run', several: '{suspects} became unreachable during the run' },
       likely: OUTAGE_CAUSES,
       firstCheck: DEPLOYMENT_ADVICE,
@@ -181,7 +181,7 @@ export const nodeDropsConnections = {
   detect: {
     component: 'node',
     codes: ['no-answer'],
-    where: (testCase, view) => !isOnBrokenNode(view, testCase),
+    where: (judged, view) => !isOnBrokenNode(view, judged),
     when: ({ view, failures, cases }) => cases.some(isPassedCase) && areSpecificToNode(view, failures),
     explains: (match) => [
       ...blockedCases(match),
@@ -194,15 +194,15 @@ export const nodeDropsConnections = {
   },
   variants: {
     stopped: {
-      when: ({ view, failures }) => failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped'),
+      when: ({ view, failures }) => failures.some((judged) => nodePatternOf(view, judged) === 'stopped'),
       title: '{suspect} stopped responding during the run',
       firstCheck: 'Read the last lines of the log of {suspect}: a node stops responding while it waits for MySQL or Redis.',
     },
     hangs: {
       when: ({ view, failures }) =>
-        failures.every((testCase) => {
-          if (!timedOut(testCase)) return false;
-          const failurePattern = nodePatternOf(view, testCase);
+        failures.every((judged) => {
+          if (!timedOut(judged)) return false;
+          const failurePattern = nodePatternOf(view, judged);
           return failurePattern !== undefined && failurePattern !== 'stopped';
         }),
       title: 'Some requests to {suspect} hang',
@@ -237,11 +237,9 @@ export const nodeRefusesWhenBusy = {
   detect: {
     component: 'node',
     codes: ['unexpected-status'],
-    where: (testCase) => dataFieldIs(testCase, 'pattern', 'at-once'),
+    where: (judged) => dataFieldIs(judged, 'pattern', 'at-once'),
     explains: (match) => [
-      ...[...match.cases, ...casesServedByNodes(match)].filter(
-        (testCase) => isFailedCase(testCase) && dataFieldIs(testCase, 'status', 503),
-      ),
+      ...[...match.cases, ...casesServedByNodes(match)].filter((judged) => isFailedCase(judged) && dataFieldIs(judged, 'status', 503)),
       ...match.cases.filter(failsWith('gateway-error')),
       ...effectsOfLostRequests(match),
     ],

@@ -16,8 +16,8 @@ const COPY_CONFIGURATION_ADVICE =
   'The dashboard saves global providers, rotations and autoselects only on the node that serves it. Compare providers.json, rotations.json and autoselect.json of {suspects} with those of {owners}, add what is missing, and restart.';
 
 /** Describes a clock skew, such as `5 s behind`. The check measures a lower and an upper bound, and this uses their midpoint. */
-function describeSkew(testCase: JudgedCase): string {
-  const skewMs = dataObject(testCase, 'skewMs');
+function describeSkew(judged: JudgedCase): string {
+  const skewMs = dataObject(judged, 'skewMs');
   const midpointMs = (numberAtKey(skewMs, 'low') + numberAtKey(skewMs, 'high')) / 2;
   const seconds = Math.round(midpointMs / 1000);
   return `${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'}`;
@@ -47,7 +47,7 @@ function unprobedNeighboursFact({ view }: Match): string | undefined {
 const getsTokenFromProxy = ({ view, cases }: Match): boolean =>
   cases
     .filter((judged) => isOfCheck(judged, 'identities') && judged.test.part === 'no-token')
-    .some((testCase) => hasRefusal(testCase, 'unknown-token') && passesOnSomeNode(view, testCase));
+    .some((judged) => hasRefusal(judged, 'unknown-token') && passesOnSomeNode(view, judged));
 
 export const nodeConfigDiffers = {
   id: 'node-config-differs',
@@ -176,7 +176,7 @@ export const nodeOfAnotherEnvironment = {
     'Find out what the address of {suspect} points to now. Check the DNS record and the service endpoints, and look for a reused pod or container address.',
   detect: {
     component: 'node',
-    where: (testCase, view) => isUnknownToken(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase),
+    where: (judged, view) => isUnknownToken(judged) && isTokenProbe(judged) && passesOnSomeNode(view, judged),
     when(match) {
       const probes = match.cases.filter(isTokenProbe);
       const [userProbes, globalTokenProbes] = partition(probes, (probe) => isUserCase(match.view, probe));
@@ -221,7 +221,7 @@ export const clockSkew = {
     component: 'node-or-store',
     codes: ['clock-skewed'],
     // The flag `tie` is set if the clocks disagree without a majority. The variant `tie` handles that case.
-    where: (testCase) => !dataFlag(testCase, 'tie'),
+    where: (judged) => !dataFlag(judged, 'tie'),
     combine: false,
     facts: skewFacts,
     next: suggestHealthRequest,
@@ -234,7 +234,7 @@ export const clockSkew = {
       detect: {
         component: 'node-or-store',
         codes: ['clock-skewed'],
-        where: (testCase) => dataFlag(testCase, 'tie'),
+        where: (judged) => dataFlag(judged, 'tie'),
         attribution: 'ambiguous',
         facts: skewFacts,
         next: suggestHealthRequest,

@@ -50,7 +50,7 @@ function isPartlyWorking({ cases }: Match): boolean {
 }
 
 const requestPaths = ({ view, failures }: Match): readonly string[] =>
-  distinctValues(failures, (testCase) => decisiveExchange(view, testCase)?.request.path.replace(/\?.*/, ''));
+  distinctValues(failures, (judged) => decisiveExchange(view, judged)?.request.path.replace(/\?.*/, ''));
 
 export const nodeUnhealthy = {
   id: 'node-unhealthy',
@@ -65,9 +65,9 @@ export const nodeUnhealthy = {
     codes: ['garbage', 'unexpected-status', 'internal-error', 'gateway-error', 'unexpected-content', 'too-slow'],
     where: isHealthProbe,
     when: ({ view, failures }) =>
-      failures.some((testCase) => {
-        const isSpecificToNode = passesOnSomeNode(view, testCase) || hasOneNode(view);
-        return isSpecificToNode && !isOnNodeWithoutAuth(view, testCase) && !isProxyError(view, testCase);
+      failures.some((judged) => {
+        const isSpecificToNode = passesOnSomeNode(view, judged) || hasOneNode(view);
+        return isSpecificToNode && !isOnNodeWithoutAuth(view, judged) && !isProxyError(view, judged);
       }),
     explains: (match) => [
       ...failuresOfNodes(match),
@@ -91,7 +91,7 @@ export const nodeUnhealthy = {
 } as const satisfies FindingDefinition;
 
 const effectsOfFailingChats = (match: Match): readonly JudgedCase[] => [
-  ...failuresOfNodes(match).filter((testCase) => !isOfCheck(testCase, 'node-health', 'same-inventory')),
+  ...failuresOfNodes(match).filter((judged) => !isOfCheck(judged, 'node-health', 'same-inventory')),
   ...chatsBlockedByCooldown(match),
   ...chatsFailingWithNodes(match),
   ...affectedBalancerReads(match),
@@ -145,9 +145,9 @@ export const nodeListingFails = {
   detect: {
     component: 'node',
     codes: ['unexpected-status', 'garbage'],
-    where: (testCase) => isOfCheck(testCase, 'node-models', 'same-inventory') && testCase.basis?.author === 'node',
+    where: (judged) => isOfCheck(judged, 'node-models', 'same-inventory') && judged.basis?.author === 'node',
     when(match) {
-      const isRepeatable = match.failures.some((testCase) => failsRepeatedly(match.view, testCase));
+      const isRepeatable = match.failures.some((judged) => failsRepeatedly(match.view, judged));
       const isHealthy = match.cases.filter(isHealthProbe).some(isPassedCase);
       const onlyListingsFail = areAllAmongFailures(match, match.cases.filter(isFailedCase));
       return isRepeatable && isHealthy && onlyListingsFail;

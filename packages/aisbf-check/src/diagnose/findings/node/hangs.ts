@@ -8,7 +8,7 @@ import { countText, factIf, factIfDefined } from '../../phrases/fact-text.js';
 import type { FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, blockedCases } from '../effects.js';
 
-const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => isOfCheck(testCase, 'node-models'));
+const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some((judged) => isOfCheck(judged, 'node-models'));
 
 export const nodeRequestsHang = {
   id: 'node-requests-hang',
@@ -29,12 +29,12 @@ export const nodeRequestsHang = {
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',
-    where: (testCase, view) => timedOut(testCase) && !hasOneNode(view),
+    where: (judged, view) => timedOut(judged) && !hasOneNode(view),
     when({ view, failures, cases }) {
       if (!acceptsConnections(cases)) return false;
-      const chatsThatPassElsewhere = failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase));
+      const chatsThatPassElsewhere = failures.filter((judged) => isChat(judged) && passesOnSomeNode(view, judged));
       const hasOnlyTimeouts = cases.filter(failsWith('no-answer')).every(timedOut);
-      const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && isPassedCase(testCase));
+      const completesSomeChat = cases.some((judged) => isOfCheck(judged, 'route-matrix') && isPassedCase(judged));
       return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
     },
     explains: (match) => [
@@ -52,8 +52,8 @@ export const nodeRequestsHang = {
     stopped: {
       // The node responded at first and then never again. Even the checks of tokens time out, although they call no provider.
       when: ({ view, failures }) =>
-        failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
-        failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
+        failures.some((judged) => nodePatternOf(view, judged) === 'stopped') &&
+        failures.some((judged) => isOfCheck(judged, 'auth-matrix', 'identities')),
       facts: ({ failures }) => [
         factIfDefined`${countText(failures, 'test')} timed out, with and without a provider; the node responded at first, then stopped`,
       ],

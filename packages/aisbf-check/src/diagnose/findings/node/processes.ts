@@ -31,7 +31,7 @@ const MAX_PROCESS_FACTS = 5;
 
 const processFacts = ({ failures }: Match): readonly string[] => firstDistinctLines(MAX_PROCESS_FACTS, reasonsOf(failures));
 
-const differsInErrors = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'differsIn', 'errors');
+const differsInErrors = (judged: JudgedCase): boolean => dataFieldIs(judged, 'differsIn', 'errors');
 
 const TIME_AND_LOAD_PATTERNS: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
 
@@ -44,8 +44,7 @@ function hasOtherCause(view: RunView, judged: JudgedCase): boolean {
 
 const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter(
-    (testCase) =>
-      (isFailedCase(testCase) && dataNumber(testCase, 'status') >= 500) || failedWith(testCase, 'internal-error', 'gateway-error'),
+    (judged) => (isFailedCase(judged) && dataNumber(judged, 'status') >= 500) || failedWith(judged, 'internal-error', 'gateway-error'),
   ),
   ...casesServedByNodes(match).filter(isServerError),
   ...affectedBalancerChats(match, isServerError),
@@ -54,29 +53,29 @@ const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
 const unknownTokensOf = (match: Match): readonly JudgedCase[] => [
   ...[...match.cases, ...casesServedByNodes(match)].filter(isUnknownToken),
   ...affectedBalancerChats(match, isUnknownToken),
-  ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
+  ...match.cases.filter((judged) => isEffectOfOtherDatabase(match.view, judged)),
 ];
 
 function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
   const { cases } = match;
-  const comparisons = cases.filter((testCase) => isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency', 'node-models'));
+  const comparisons = cases.filter((judged) => isOfCheck(judged, 'same-inventory', 'same-version', 'consistency', 'node-models'));
   return [
     ...effectsOfLostRequests(match),
     ...cases.filter(failsWith('several-processes')),
     ...(cases.some(differsInErrors) ? serverErrorsOf(match) : unknownTokensOf(match)),
-    ...(cases.some((testCase) => dataFieldIs(testCase, 'differsIn', 'configuration')) ? comparisons.filter(isFailedCase) : []),
+    ...(cases.some((judged) => dataFieldIs(judged, 'differsIn', 'configuration')) ? comparisons.filter(isFailedCase) : []),
   ];
 }
 
 const shareOfResponses =
   (description: string) =>
   ({ failures }: Match) => {
-    const total = (field: 'lost' | 'of'): number => sumBy(failures, (testCase) => dataNumber(testCase, field));
+    const total = (field: 'lost' | 'of'): number => sumBy(failures, (judged) => dataNumber(judged, field));
     return total('of') === 0 ? [] : [`${total('lost')} of ${total('of')} responses ${description}`];
   };
 
 /** True if the nodes only look like one process, and no test has shown that they share state. */
-const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataFieldIs(testCase, 'proven', false));
+const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((judged) => dataFieldIs(judged, 'proven', false));
 
 export const nodeHasSeveralProcesses = {
   id: 'node-has-several-processes',
@@ -95,7 +94,7 @@ export const nodeHasSeveralProcesses = {
     component: 'node',
     codes: ['several-processes'],
     // The variants handle 2 other cases: the cluster file declares a number of `workers`, or the address `leadsTo` other nodes.
-    where: (testCase) => !hasDataField(testCase, 'workers') && !hasDataField(testCase, 'leadsTo'),
+    where: (judged) => !hasDataField(judged, 'workers') && !hasDataField(judged, 'leadsTo'),
     facts: (match) => [
       ...processFacts(match),
       // Each process lists HTTP methods in its own random order, so the order identifies the process.
@@ -115,7 +114,7 @@ export const nodeHasSeveralProcesses = {
       detect: {
         component: 'node',
         codes: ['several-processes'],
-        where: (testCase) => hasDataField(testCase, 'workers') && !hasDataField(testCase, 'leadsTo'),
+        where: (judged) => hasDataField(judged, 'workers') && !hasDataField(judged, 'leadsTo'),
         facts: processFacts,
       },
     },
@@ -129,7 +128,7 @@ export const nodeHasSeveralProcesses = {
       detect: {
         component: 'node',
         codes: ['several-processes'],
-        where: (testCase) => hasDataField(testCase, 'leadsTo'),
+        where: (judged) => hasDataField(judged, 'leadsTo'),
         facts: processFacts,
       },
     },
@@ -157,8 +156,8 @@ export const nodeWorkersDiffer = {
   outranks: ['node-has-several-processes'],
   detect: {
     component: 'node',
-    where: (testCase) => isFailedCase(testCase) && dataFieldIs(testCase, 'pattern', 'workers'),
-    when: ({ view, cases }) => !cases.some((testCase) => differsInErrors(testCase) && hasOtherCause(view, testCase)),
+    where: (judged) => isFailedCase(judged) && dataFieldIs(judged, 'pattern', 'workers'),
+    when: ({ view, cases }) => !cases.some((judged) => differsInErrors(judged) && hasOtherCause(view, judged)),
     explains: effectsOfDifferentWorkers,
     facts: shareOfResponses("that depend on a user's token reject it as unknown; the same token is accepted in the others"),
     next: ({ view, nodes: [node = ''] }) => tokenLoopCommand(view, node),
@@ -166,7 +165,7 @@ export const nodeWorkersDiffer = {
   },
   variants: {
     'every-node': {
-      when: ({ failures, isOnEveryNode }) => isOnEveryNode && failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')),
+      when: ({ failures, isOnEveryNode }) => isOnEveryNode && failures.every((judged) => dataFieldIs(judged, 'differsIn', 'database')),
       suspects: () => [wholeClusterSuspect],
       title: 'Every node accepts a user token only intermittently',
       firstCheck:
@@ -179,8 +178,7 @@ export const nodeWorkersDiffer = {
     },
     'by-path': {
       when: ({ view, failures, nodes }) =>
-        failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')) &&
-        nodes.every((node) => rejectsUsersByPath(view, node)),
+        failures.every((judged) => dataFieldIs(judged, 'differsIn', 'database')) && nodes.every((node) => rejectsUsersByPath(view, node)),
       suspects: ({ suspects, isOnEveryNode }) => (isOnEveryNode ? [wholeClusterSuspect] : suspects),
       // Without a command here, the report suggests the failed request instead of the loop above.
       next: () => undefined,
@@ -248,11 +246,11 @@ export const nodesAreOneProcess = {
   detect: {
     component: 'node',
     codes: ['one-process'],
-    splitBy: (testCase) => dataStrings(testCase, 'nodes'),
+    splitBy: (judged) => dataStrings(judged, 'nodes'),
     combine: true,
     // There are 2 side effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
     explains: ({ view, nodes }) => [
-      ...view.cases.filter((testCase) => dataFieldIs(testCase, 'because', 'one-process')),
+      ...view.cases.filter((judged) => dataFieldIs(judged, 'because', 'one-process')),
       ...balancerReachCases(view).filter((judged) => failedWith(judged, 'node-not-reached') && nodes.includes(judged.test.node ?? '')),
     ],
     facts: ({ failures }) => [

@@ -41,7 +41,7 @@ const MAX_QUOTED_MESSAGES = 3;
 
 const endlessEvidence: Explanation = {
   facts({ failures }) {
-    const messages = failures.map((testCase) => dataString(testCase, 'message'));
+    const messages = failures.map((judged) => dataString(judged, 'message'));
     return firstDistinctLines(MAX_QUOTED_MESSAGES, messages);
   },
   next({ view, failures }) {
@@ -94,7 +94,7 @@ export const requestSizeLimited = {
         codes: ['size-refused'],
         onNodes: 'some',
         // The balancer sends only some requests to such a node, so its size tests may be inconclusive.
-        explains: (match) => allSizeCases(match).filter((testCase) => !hasNode(testCase) && !hasCode(testCase, 'size-refused')),
+        explains: (match) => allSizeCases(match).filter((judged) => !hasNode(judged) && !hasCode(judged, 'size-refused')),
         facts: sizeFacts,
         comparedWith: 'same-checks',
       },
@@ -237,7 +237,7 @@ export const nodeLongResponsesStall = {
     component: 'node',
     codes: ['no-answer'],
     // Whether a response is lost depends on its size.
-    where: (testCase) => dataFieldIs(testCase, 'pattern', 'size'),
+    where: (judged) => dataFieldIs(judged, 'pattern', 'size'),
     explains: (match) => [
       ...[...match.cases, ...casesServedByNodes(match)].filter(failsWith('no-answer')),
       ...effectsOfLostRequests(match),

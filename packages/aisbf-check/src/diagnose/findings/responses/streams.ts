@@ -14,31 +14,31 @@ import { suggestResendingChat } from '../next-commands.js';
 const MAX_BALANCER_EXAMPLES = 1;
 const MAX_NODE_EXAMPLES = 3;
 
-const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
-  passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
+const isCausedByBalancer = (judged: JudgedCase, view: RunView): boolean =>
+  passesOnSomeNode(view, judged) && !failsDirectlyToo(view, judged);
 
-function relayedByBalancer(view: RunView, hasSameFailure: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
-  return view.cases.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
+function relayedByBalancer(view: RunView, hasSameFailure: (judged: JudgedCase) => boolean): readonly JudgedCase[] {
+  return view.cases.filter((judged) => isThroughBalancer(judged) && hasSameFailure(judged) && failsDirectlyToo(view, judged));
 }
 
 /** `spreadMs` is the time over which the chunks of the stream arrived. `elsewhereMs`, used below, is that time on the nodes that serve as reference. */
-const describeBufferedStream = (testCase: JudgedCase): string | undefined =>
-  factIfDefined`a complete stream arrived within ${joinDistinct(testCase, 'spreadMs')} ms in each of ${joinDistinct(testCase, 'tries')} tries`;
+const describeBufferedStream = (judged: JudgedCase): string | undefined =>
+  factIfDefined`a complete stream arrived within ${joinDistinct(judged, 'spreadMs')} ms in each of ${joinDistinct(judged, 'tries')} tries`;
 
-function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
-  const arrivalsMs = decisiveExchange(view, testCase)?.http.arrivalsMs ?? [];
+function describeTruncatedStream(view: RunView, judged: JudgedCase): string {
+  const arrivalsMs = decisiveExchange(view, judged)?.http.arrivalsMs ?? [];
   return `a stream ended after ${plural(arrivalsMs.length, 'chunk')} and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, before it was complete`;
 }
 
 function describeCompleteStream({ view, failures }: Match): readonly string[] {
-  const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(isPassedCase) ?? []);
+  const passingCases = failures.flatMap((judged) => sameCaseOnEachNode(view, judged).find(isPassedCase) ?? []);
   const descriptions = passingCases.map(
     (judged) => factIfDefined`${judged.test.node} sent a complete stream of ${joinDistinct(judged, 'pieces')} chunks`,
   );
   return firstDistinctLines(1, descriptions);
 }
 
-const isCompressed = (testCase: JudgedCase): boolean => dataString(testCase, 'encoding') !== undefined;
+const isCompressed = (judged: JudgedCase): boolean => dataString(judged, 'encoding') !== undefined;
 
 /** The cluster file says that applications stream. */
 const needsStreams = ({ view: { ctx }, failures }: Match): boolean =>
@@ -53,8 +53,8 @@ const BY_COMPRESSION = {
       failures
         .filter(isCompressed)
         .map(
-          (testCase) =>
-            factIfDefined`with ${joinDistinct(testCase, 'encoding')} ${describeBufferedStream(testCase)}; uncompressed, it arrived over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+          (judged) =>
+            factIfDefined`with ${joinDistinct(judged, 'encoding')} ${describeBufferedStream(judged)}; uncompressed, it arrived over ${joinDistinct(judged, 'elsewhereMs')} ms`,
         ),
     ),
     'browsers and the openai packages accept compression; curl does so only with --compressed',
@@ -77,13 +77,13 @@ export const balancerBuffersStreams = {
   detect: {
     component: 'balancer',
     codes: ['buffered'],
-    where: (testCase, view) => (isCompressed(testCase) || passesOnSomeNode(view, testCase)) && !failsDirectlyToo(view, testCase),
+    where: (judged, view) => (isCompressed(judged) || passesOnSomeNode(view, judged)) && !failsDirectlyToo(view, judged),
     facts: ({ failures }) =>
       firstDistinctLines(
         MAX_BALANCER_EXAMPLES,
         failures.map(
-          (testCase) =>
-            factIfDefined`through the balancer, ${describeBufferedStream(testCase)}; sent directly, it was spread over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+          (judged) =>
+            factIfDefined`through the balancer, ${describeBufferedStream(judged)}; sent directly, it was spread over ${joinDistinct(judged, 'elsewhereMs')} ms`,
         ),
       ),
     next: suggestResendingChat,
@@ -113,7 +113,7 @@ export const nodeBuffersStreams = {
   detect: {
     component: 'node',
     codes: ['buffered'],
-    where: (testCase, view) => isCompressed(testCase) || passesOnSomeNode(view, testCase),
+    where: (judged, view) => isCompressed(judged) || passesOnSomeNode(view, judged),
     explains: ({ view }) => relayedByBalancer(view, failsWith('buffered')),
     facts: ({ failures }) =>
       firstDistinctLines(
@@ -149,11 +149,11 @@ export const balancerCutsStreams = {
   firstCheck: "Check that the balancer's idle timeout, response timeout and response size limit allow a long stream.",
   detect: {
     component: 'balancer',
-    where: (testCase, view) => isCutStream(view, testCase) && isCausedByBalancer(testCase, view),
+    where: (judged, view) => isCutStream(view, judged) && isCausedByBalancer(judged, view),
     facts: (match) => [
       ...firstDistinctLines(
         MAX_BALANCER_EXAMPLES,
-        match.failures.map((testCase) => `through the balancer, ${describeTruncatedStream(match.view, testCase)}`),
+        match.failures.map((judged) => `through the balancer, ${describeTruncatedStream(match.view, judged)}`),
       ),
       ...describeCompleteStream(match),
     ],
@@ -176,8 +176,8 @@ export const nodeCutsStreams = {
   detect: {
     component: 'node',
     // If the stream is cut on every node, the provider is the cause.
-    where: (testCase, view) => isCutStream(view, testCase) && passesOnSomeNode(view, testCase),
-    explains: ({ view }) => relayedByBalancer(view, (testCase) => isCutStream(view, testCase)),
+    where: (judged, view) => isCutStream(view, judged) && passesOnSomeNode(view, judged),
+    explains: ({ view }) => relayedByBalancer(view, (judged) => isCutStream(view, judged)),
     facts: (match) => [
       ...firstDistinctLines(
         MAX_NODE_EXAMPLES,

@@ -119,8 +119,8 @@ function withConfoundedProvider(view: RunView, attribution: Attribution): Attrib
   const usedOneProvider = provider !== undefined && otherProviders.length === 0;
   const hasProviderRival = rivals.flat().some(({ factor }) => factor === 'provider');
   if (!usedOneProvider || hasProviderRival) return attribution;
-  const isCompletedByProvider = (testCase: JudgedCase): boolean =>
-    isChat(testCase) && isPassedCase(testCase) && (testCase.factors.provider ?? dataString(testCase, 'servedProvider')) === provider;
+  const isCompletedByProvider = (judged: JudgedCase): boolean =>
+    isChat(judged) && isPassedCase(judged) && (judged.factors.provider ?? dataString(judged, 'servedProvider')) === provider;
   if (view.cases.some(isCompletedByProvider)) return attribution;
   return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
 }
@@ -145,7 +145,7 @@ function findingOf(view: RunView, attribution: Attribution): NamedFinding {
 
 /** Returns the reasons of the failures that cannot be random, one for each result code. */
 function definiteReasonsOf({ cases }: Attribution): readonly string[] {
-  const definiteFailures = cases.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.result.reason !== '');
+  const definiteFailures = cases.filter((judged) => isFailedCase(judged) && !mayBeChance(judged) && judged.result.reason !== '');
   return uniqBy(definiteFailures, ({ result }) => result.code).map(({ result }) => result.reason);
 }
 

@@ -46,7 +46,7 @@ function alternativesOf(
  */
 function likeliestFirst(alternatives: readonly (readonly Suspect[])[], cases: readonly JudgedCase[]): readonly (readonly Suspect[])[] {
   const [first = []] = alternatives;
-  const reachedProvider = cases.every((testCase) => isProviderCode(testCase.result.code) || isBlockedByCooldown(testCase));
+  const reachedProvider = cases.every((judged) => isProviderCode(judged.result.code) || isBlockedByCooldown(judged));
   if (!first.some(({ factor }) => factor === 'route') || !reachedProvider) return alternatives;
   const otherSuspects = first.filter(({ factor }) => factor !== 'route');
   const likelier = alternatives.find(
@@ -121,7 +121,7 @@ function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<
 function withSameResponses(found: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
   const attributedCases = new Set(found.flatMap((one) => one.cases));
   const unattributedByResponse = mapByKnownKey(
-    cases.filter((testCase) => isFailure(testCase) && !attributedCases.has(testCase)),
+    cases.filter((judged) => isFailure(judged) && !attributedCases.has(judged)),
     ({ result }) => result.evidence[0],
   );
   return found.map((attribution) => ({
@@ -148,13 +148,13 @@ const blamesOnlyStore = ({ culprits: [first, ...more] }: Attribution): boolean =
  */
 function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
   const result = [...attributions];
-  const failsWithoutNode = ({ cases }: Attribution): boolean => cases.some((testCase) => servingNodeOf(testCase) === undefined);
+  const failsWithoutNode = ({ cases }: Attribution): boolean => cases.some((judged) => servingNodeOf(judged) === undefined);
   for (const store of attributions.filter((attribution) => blamesOnlyStore(attribution) && failsWithoutNode(attribution))) {
-    const nodes = new Set(store.cases.flatMap((testCase) => servingNodeOf(testCase) ?? []));
+    const nodes = new Set(store.cases.flatMap((judged) => servingNodeOf(judged) ?? []));
     if (nodes.size === 1) continue;
     const hasSeveralNodes = nodes.size > 1;
     const storeName = store.culprits[0]?.level;
-    const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === storeName);
+    const needsStore = (judged: JudgedCase): boolean => storesOf(judged).byCheck.some((name) => name === storeName);
     const failsOnlyAtStore = ({ cases }: Attribution): boolean => cases.every(needsStore);
     const nodeAttributions = result
       .filter(({ culprits }) => culprits.some(({ factor }) => factor === 'node'))
@@ -176,7 +176,7 @@ function mergePrivateProviders(attributions: readonly Attribution[], cases: read
     const [provider, another] = attribution.culprits;
     if (provider?.factor !== 'provider' || another !== undefined) continue;
     const identitiesOfProvider = new Set(
-      cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ test }) => test.identity),
+      cases.filter((judged) => providersOf(judged).includes(provider.level)).map(({ test }) => test.identity),
     );
     const identityIndex = result.findIndex(
       ({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && identitiesOfProvider.has(suspect.level),
@@ -207,8 +207,8 @@ export function attributeRemainder(
     .filter(({ kind, cases }) => kind !== 'unattributed' && cases.length > 0);
   const attributions = withSameResponses(found, cases);
   const explained = new Set(attributions.flatMap(({ cases }) => cases));
-  const unexplained = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
-  const nodes = new Set(cases.flatMap((testCase) => servingNodeOf(testCase) ?? []));
+  const unexplained = cases.filter((judged) => isFailure(judged) && !explained.has(judged));
+  const nodes = new Set(cases.flatMap((judged) => servingNodeOf(judged) ?? []));
   let merged = mergeBySuspects(attributions);
   // Merging all nodes can create a second attribution to "everything", so equal suspects are merged again.
   merged = mergeBySuspects(mergeAllNodes(merged, nodes));

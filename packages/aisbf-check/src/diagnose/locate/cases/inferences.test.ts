@@ -26,9 +26,7 @@ it('infers that a response without a provider name came from the only provider t
   }).view;
   const own = cases.filter(({ test }) => test.route === 'support-private');
   expect(new Set(own.flatMap(({ factors }) => factors.candidates))).toEqual(new Set(['alpha', 'beta']));
-  expect(new Set(own.flatMap((testCase) => possibleServingProviders(testCase, selfIdentifyingProviders(cases))))).toEqual(
-    new Set(['beta']),
-  );
+  expect(new Set(own.flatMap((judged) => possibleServingProviders(judged, selfIdentifyingProviders(cases))))).toEqual(new Set(['beta']));
 });
 
 it('merges one more failing node into a store that fails directly and on several nodes', () => {

@@ -38,19 +38,19 @@ interface Paths {
 }
 
 /** A read from the shared cache also involves the node that wrote the entry. */
-function involvedNodes(testCase: JudgedCase, node: string | undefined): readonly string[] {
-  const writer = dataString(testCase, 'writer');
-  return node !== undefined ? [node] : uniq([...levelsOf(testCase, 'node'), ...(writer === undefined ? [] : [writer])]);
+function involvedNodes(judged: JudgedCase, node: string | undefined): readonly string[] {
+  const writer = dataString(judged, 'writer');
+  return node !== undefined ? [node] : uniq([...levelsOf(judged, 'node'), ...(writer === undefined ? [] : [writer])]);
 }
 
 function involvedLevels(
-  testCase: JudgedCase,
+  judged: JudgedCase,
   factor: (typeof countedFactors)[number],
   node: string | undefined,
   { selfIdentifying }: Paths,
 ): readonly string[] {
-  if (factor === 'node') return involvedNodes(testCase, node);
-  return factor === 'provider' ? possibleServingProviders(testCase, selfIdentifying) : uniq(levelsOf(testCase, factor));
+  if (factor === 'node') return involvedNodes(judged, node);
+  return factor === 'provider' ? possibleServingProviders(judged, selfIdentifying) : uniq(levelsOf(judged, factor));
 }
 
 /** If several components of one kind are possible, each gets an equal share. */
@@ -86,56 +86,55 @@ const CHANCE_CODES: readonly ResultCode[] = [
 const RETRIED_CODES: readonly ResultCode[] = ['upstream-failed', 'in-cooldown'];
 
 /** True if the failure may be random. Any other result code is reported only after several consistent responses. */
-export const mayBeChance = (testCase: JudgedCase): boolean =>
-  !hasCode(testCase, ...RETRIED_CODES) && (isProviderCode(testCase.result.code) || hasCode(testCase, ...CHANCE_CODES));
+export const mayBeChance = (judged: JudgedCase): boolean =>
+  !hasCode(judged, ...RETRIED_CODES) && (isProviderCode(judged.result.code) || hasCode(judged, ...CHANCE_CODES));
 
 /** A failure that cannot be random counts as this many failed requests. */
 const CERTAIN_FAILURE_WEIGHT = 3;
 
 /** `unknown` is `['node']` if any node may have served the requests. */
-function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
+function toObservations(judged: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
   // Counts are ignored if they contradict the result. For example, a test case that passed may have counted expected rejections.
   const matchesResult = (counts: readonly Counts[]): boolean => {
     const hasRequests = counts.some(({ of }) => of > 0);
     const hasFailures = counts.some(({ failed }) => failed > 0);
-    return hasRequests && hasFailures === isFailure(testCase);
+    return hasRequests && hasFailures === isFailure(judged);
   };
-  const byNode = Object.entries(dataObject(testCase, 'byNode')).map(([node, counts]) => ({
-    met: exposuresOf(testCase, node, paths),
+  const byNode = Object.entries(dataObject(judged, 'byNode')).map(([node, counts]) => ({
+    met: exposuresOf(judged, node, paths),
     ...countsIn(counts),
   }));
   if (matchesResult(byNode)) return byNode;
-  const reported = { failed: Math.max(dataNumber(testCase, 'failed'), dataNumber(testCase, 'lost')), of: dataNumber(testCase, 'of') };
-  const weight = isFailure(testCase) && !mayBeChance(testCase) ? CERTAIN_FAILURE_WEIGHT : 1;
-  const { failed, of } = testCase.attempts ?? { failed: isFailure(testCase) ? 1 : 0, of: 1 };
+  const reported = { failed: Math.max(dataNumber(judged, 'failed'), dataNumber(judged, 'lost')), of: dataNumber(judged, 'of') };
+  const weight = isFailure(judged) && !mayBeChance(judged) ? CERTAIN_FAILURE_WEIGHT : 1;
+  const { failed, of } = judged.attempts ?? { failed: isFailure(judged) ? 1 : 0, of: 1 };
   const counts = matchesResult([reported]) ? reported : { failed: failed * weight, of: of * weight };
-  return [{ met: exposuresOf(testCase, undefined, paths), unknown, ...counts }];
+  return [{ met: exposuresOf(judged, undefined, paths), unknown, ...counts }];
 }
 
 /** A test case that is inconclusive with one of these codes counts as a failure of the store. */
 const STORE_CODES: readonly ResultCode[] = ['store-unreachable', 'store-access', 'query-failed'];
 
-const isStoreFailure = (testCase: JudgedCase): boolean => testCase.result.status === 'unknown' && hasCode(testCase, ...STORE_CODES);
+const isStoreFailure = (judged: JudgedCase): boolean => judged.result.status === 'unknown' && hasCode(judged, ...STORE_CODES);
 
 /** True if the node has put the provider in cooldown, which means that the provider failed there earlier. */
-export const isBlockedByCooldown = (testCase: JudgedCase): boolean =>
-  testCase.result.status === 'unknown' && hasCode(testCase, 'in-cooldown');
+export const isBlockedByCooldown = (judged: JudgedCase): boolean => judged.result.status === 'unknown' && hasCode(judged, 'in-cooldown');
 
-const impliesFailure = (testCase: JudgedCase): boolean => isStoreFailure(testCase) || isBlockedByCooldown(testCase);
+const impliesFailure = (judged: JudgedCase): boolean => isStoreFailure(judged) || isBlockedByCooldown(judged);
 
-export const isFailure = (testCase: JudgedCase): boolean => isFailedCase(testCase) || impliesFailure(testCase);
+export const isFailure = (judged: JudgedCase): boolean => isFailedCase(judged) || impliesFailure(judged);
 
-export const isInformativeCase = (testCase: JudgedCase): boolean => isConclusive(testCase) || impliesFailure(testCase);
+export const isInformativeCase = (judged: JudgedCase): boolean => isConclusive(judged) || impliesFailure(judged);
 
 export function observationsOf(
   cases: readonly JudgedCase[],
   storesOf: StoresOf,
 ): readonly { readonly test: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
   // If no request through the balancer failed, the balancer may be avoiding a broken node. Its requests then count for no node.
-  const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && isOnUnknownNode(testCase));
+  const hasFailureOnUnknownNode = cases.some((judged) => isFailure(judged) && isOnUnknownNode(judged));
   const paths = { storesOf, selfIdentifying: selfIdentifyingProviders(cases) };
-  return cases.flatMap((testCase) => {
-    const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && isOnUnknownNode(testCase) ? ['node'] : [];
-    return toObservations(testCase, unknownFactors, paths).map((observation) => ({ test: testCase, observation }));
+  return cases.flatMap((judged) => {
+    const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && isOnUnknownNode(judged) ? ['node'] : [];
+    return toObservations(judged, unknownFactors, paths).map((observation) => ({ test: judged, observation }));
   });
 }

@@ -21,9 +21,8 @@ import { isBlockedByCooldown, isFailure, isInformativeCase } from './observation
 /** Returns the unexplained test cases of each check that has an unexplained failure. Passed test cases are included for comparison. */
 export function unexplainedCasesOf(view: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   // If no rule knows why a spec fails, its own tests are the better controls.
-  const isLeftToSpec = (testCase: JudgedCase): boolean =>
-    isRelabelledSpecCase(testCase) || itemFailuresWithoutControl(view).has(testCase.id);
-  const unexplained = view.cases.filter((testCase) => !explained.has(testCase.id) && !isLeftToSpec(testCase));
+  const isLeftToSpec = (judged: JudgedCase): boolean => isRelabelledSpecCase(judged) || itemFailuresWithoutControl(view).has(judged.id);
+  const unexplained = view.cases.filter((judged) => !explained.has(judged.id) && !isLeftToSpec(judged));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ test }) => test.check));
   return unexplained.filter((judged) => isInformativeCase(judged) && failingChecks.has(judged.test.check));
 }
@@ -38,8 +37,8 @@ function isWorthReporting({ kind, culprits, rivals, cases }: Attribution): boole
 }
 
 /** The run knows nothing of a store that the cluster file does not declare, not even that it exists. */
-const declaredStores = (view: RunView, testCase: JudgedCase): NeededStores =>
-  mapValues(neededStores(view, testCase), (stores) =>
+const declaredStores = (view: RunView, judged: JudgedCase): NeededStores =>
+  mapValues(neededStores(view, judged), (stores) =>
     stores.filter((store) => view.ctx.cluster[store === 'mysql' ? store : 'redis'] !== undefined),
   );
 
@@ -48,9 +47,9 @@ const declaredStores = (view: RunView, testCase: JudgedCase): NeededStores =>
  * node, token or provider can cause that.
  */
 function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly Attribution[] {
-  const needsDatabase = (testCase: JudgedCase): boolean => Object.values(neededStores(view, testCase)).flat().includes('mysql');
+  const needsDatabase = (judged: JudgedCase): boolean => Object.values(neededStores(view, judged)).flat().includes('mysql');
   const errors = cases.filter(isNodesOwnError);
-  const nodes = uniq(errors.flatMap((testCase) => servingNodeOf(testCase) ?? []));
+  const nodes = uniq(errors.flatMap((judged) => servingNodeOf(judged) ?? []));
   const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   // A node that waits for MySQL while it looks up a token also blocks requests that do not need MySQL.
@@ -75,7 +74,7 @@ export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): r
     const nowExplained = new Set([...explained, ...databaseCause.cases.map(({ id }) => id)]);
     return mergeBySuspects([databaseCause, ...attributionsOf(view, nowExplained)]);
   }
-  return attributeRemainder(remainder, (testCase) => declaredStores(view, testCase)).filter(
+  return attributeRemainder(remainder, (judged) => declaredStores(view, judged)).filter(
     (attribution) => attribution.cases.some(isFailedCase) || isWorthReporting(attribution),
   );
 }

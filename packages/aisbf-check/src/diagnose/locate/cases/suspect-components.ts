@@ -18,21 +18,21 @@ export const isComponent = ({ factor, level }: Levels[number]): boolean =>
 const allUseBalancer = (cases: readonly JudgedCase[]): boolean => cases.length > 0 && cases.every(({ test }) => test.entry === 'balancer');
 
 function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | undefined {
-  const sharedSuspect = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {
-    const levelLists = cases.map((testCase) => levelsOf(testCase));
+  const sharedSuspect = (factor: Suspect['factor'], levelsOf: (judged: JudgedCase) => readonly string[]): Suspect | undefined => {
+    const levelLists = cases.map((judged) => levelsOf(judged));
     if (levelLists.some((levels) => levels.length !== 1)) return undefined;
     const [level, ...otherLevels] = uniq(levelLists.flat());
     return level !== undefined && otherLevels.length === 0 ? { factor, level } : undefined;
   };
-  const nodesOfCase = (testCase: JudgedCase): readonly string[] => {
-    const node = servingNodeOf(testCase);
+  const nodesOfCase = (judged: JudgedCase): readonly string[] => {
+    const node = servingNodeOf(judged);
     return node === undefined ? [] : [node];
   };
   return (
     sharedSuspect('node', nodesOfCase) ??
     (allUseBalancer(cases) ? balancer : undefined) ??
     sharedSuspect('provider', providersOf) ??
-    sharedSuspect('store', (testCase) => storesOf(testCase).byCheck)
+    sharedSuspect('store', (judged) => storesOf(judged).byCheck)
   );
 }
 

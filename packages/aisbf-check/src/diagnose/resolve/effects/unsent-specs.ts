@@ -22,8 +22,8 @@ export const attachUnsentSpecs: ReviseClaims = (view, claims) => {
   if (unassigned.size === 0) return claims;
   return claims.map((claim) => {
     if (!mayHangChats(view, claim)) return claim;
-    const tests = [...unassigned].filter((test) => involvesClaimSuspects(view, test, claim));
-    for (const test of tests) unassigned.delete(test);
+    const tests = [...unassigned].filter((judged) => involvesClaimSuspects(view, judged, claim));
+    for (const judged of tests) unassigned.delete(judged);
     return tests.length === 0 ? claim : withUnsentTests(view, claim, tests);
   });
 };

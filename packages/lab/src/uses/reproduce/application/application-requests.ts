@@ -146,7 +146,7 @@ function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], uses
   const judged = tests.find(hasFailed) ?? tests.find((one) => wasWithheld(one) && observationOf(one) !== undefined);
   if (judged === undefined) return undefined;
   // The runner tries several names for a model, so a withheld request may not be the one that nodes accept.
-  const passed = tests.find(({ test: testCase, result }) => result.status === 'pass' && testCase.identity === judged.test.identity);
+  const passed = tests.find(({ test, result }) => result.status === 'pass' && test.identity === judged.test.identity);
   // The evidence of a test that passed begins with its first step.
   const isFirstStep = observationOf(judged)?.question.step?.isFollowUp !== true;
   const observation = observationOf(hasFailed(judged) || !isFirstStep ? judged : (passed ?? judged));

@@ -44,8 +44,8 @@ export const longestPromptFirst = <Entry extends { readonly contains: string; re
 export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls: readonly ProviderCall[]): Assumptions['cutAnswers'] {
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
   const removeAddresses = createAddressRemover(view);
-  const answers = failed.flatMap((testCase) => {
-    const observation = decisiveObservation(view, testCase);
+  const answers = failed.flatMap((judged) => {
+    const observation = decisiveObservation(view, judged);
     const { contains, earlierReplies } = (observation && kindOf(observation, prompts)) ?? {};
     if (observation === undefined || contains === undefined || readingOf(observation).meaning.code !== 'completed') return [];
     const body = httpResponseOf(observation)?.body ?? '';
@@ -54,7 +54,7 @@ export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls
     const counted = Number(/"completion_tokens": ?(\d+)/.exec(body)?.[1]);
     // For some provider types, a node reports `stop` whatever ended the answer.
     const isCut = /"finish_reason": ?"length"/.test(body) || limits.includes(counted);
-    return isCut && !isLimitRuledOut(view, testCase)
+    return isCut && !isLimitRuledOut(view, judged)
       ? [{ contains, earlierReplies, text, tokens: 2 * (counted || Math.ceil(text.length / CHARACTERS_PER_TOKEN)) }]
       : [];
   });

@@ -75,10 +75,10 @@ function withoutNodesPart(response: ReplayedResponse | undefined): ReplayedRespo
 }
 
 /** Whether a spec rejected what the provider had sent, and not what the node had made of the request. */
-export function failsOnResponse(view: RunView, testCase: JudgedCase): boolean {
-  const failure = specFailureOf(view, testCase);
-  const observation = decisiveObservation(view, testCase);
-  if (observation === undefined || readingOf(observation).author !== 'provider' || lostItsTools(view, testCase)) return false;
+export function failsOnResponse(view: RunView, judged: JudgedCase): boolean {
+  const failure = specFailureOf(view, judged);
+  const observation = decisiveObservation(view, judged);
+  if (observation === undefined || readingOf(observation).author !== 'provider' || lostItsTools(view, judged)) return false;
   return isFailedChat(observation) || (failure !== undefined && (failsOnWords(failure) || failsOnData(failure)));
 }
 
@@ -122,7 +122,7 @@ export function recordedProviders(
       .some(({ result, repeats = [] }) => [result, ...repeats].every(isOfMember));
   }
   const replies = failed
-    .filter((testCase) => failsOnResponse(view, testCase))
+    .filter((judged) => failsOnResponse(view, judged))
     .flatMap(({ test, result }) => {
       const passing = view.cases.filter((other) => other.test.part === test.part && other.result.status === 'pass' && other.test.node);
       const passingChats = passing.flatMap((other) => other.result.evidence.flatMap(chatOf));

@@ -12,8 +12,8 @@ function describeError(chat: Observation): string {
 /** Describes the recorded failures of some tests. A withheld spec has no error of its own, so it gets that of the chat that failed first. */
 export function recordedLines(view: RunView, tests: readonly JudgedCase[]): readonly string[] {
   const [unsent, sent] = partition(tests, isUnsent);
-  const shown = sent.map((test) => decisiveObservation(view, test));
-  const earlierChats = uniq(unsent.flatMap((test) => decisiveObservation(view, test) ?? [])).filter((chat) => !shown.includes(chat));
+  const shown = sent.map((judged) => decisiveObservation(view, judged));
+  const earlierChats = uniq(unsent.flatMap((judged) => decisiveObservation(view, judged) ?? [])).filter((chat) => !shown.includes(chat));
   const earlierErrors = Object.entries(groupBy(earlierChats, describeError)).map(
     ([error, chats]) => `on ${uniq(chats.map(({ question }) => question.factors.node ?? 'balancer')).join(', ')}: ${error}`,
   );

@@ -36,7 +36,7 @@ async function runOnce(lab: Lab, name: string) {
   const { view } = await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => id === SPECS_CHECK), specs: [name], observeMs: 0 });
   const tests = view.cases.filter((one) => isSpecCase(one) && one.test.part === name && one.result.status !== 'not-applicable');
   const specs = (view.ctx.cluster.specs ?? []).filter((spec) => spec.name === name);
-  const failed = tests.filter((test) => didNotPass(test) || hadWrongAttempt(test));
+  const failed = tests.filter((judged) => didNotPass(judged) || hadWrongAttempt(judged));
   return { tests, failed, chats: routedChats(specs), calls: callsOfSpecs(view, takeProviderCalls(lab)) };
 }
 
@@ -83,7 +83,7 @@ export const failureLines = (tests: readonly JudgedCase[]): readonly string[] =>
 /** Runs one spec of a lab as {@link runSpec} does, and returns a line for each of its tests that did not pass. */
 export async function failuresOfSpec(lab: Lab, name: string): Promise<readonly string[]> {
   const { tests, failed } = await runOnEachMember(lab, name);
-  return tests.length === 0 ? [nothingRan(name)] : failed.map((test) => `${placeOf(test)}: ${test.result.reason}`);
+  return tests.length === 0 ? [nothingRan(name)] : failed.map((judged) => `${placeOf(judged)}: ${judged.result.reason}`);
 }
 
 /**

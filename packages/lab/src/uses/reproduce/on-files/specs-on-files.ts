@@ -57,7 +57,7 @@ export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: Reprod
     failedSpecs.some(({ name }) => name === judged.test.part);
   const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
     const [unsent, sent] = partition(all.cases.filter(isRun), isUnsent);
-    const [inCooldown, answered] = partition(sent, (testCase) => failsOnOwnCooldown(view, testCase));
+    const [inCooldown, answered] = partition(sent, (judged) => failsOnOwnCooldown(view, judged));
     const cases = [...answered, ...inCooldown, ...unsent];
     // A spec that was held back or met the run's own cooldown might have passed, so it decides the outcome only if no other does.
     const ids = ([answered, inCooldown].find(({ length }) => length > 0) ?? unsent).map(({ id }) => id);

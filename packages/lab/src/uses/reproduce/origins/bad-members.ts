@@ -19,7 +19,7 @@ export interface BadMember {
 
 /** Such a test of a spec has failed although a provider replied. */
 interface BadReply {
-  readonly testCase: JudgedCase;
+  readonly judged: JudgedCase;
   readonly chat: Observation;
   readonly node: string | undefined;
   readonly prompt: string;
@@ -35,15 +35,15 @@ const sentChatOf = ({ question }: Observation) => readCompletion(question.kind =
 export const blamesOnlyProviders = ({ culprits }: Pick<Finding, 'culprits'>): boolean =>
   culprits.some(({ factor }) => factor === 'provider') && !culprits.some(({ factor }) => factor === 'node');
 
-function badReplyOf(view: RunView, finding: Finding, testCase: JudgedCase): BadReply | undefined {
-  const failure = specFailureOf(view, testCase);
-  const chat = decisiveObservation(view, testCase);
+function badReplyOf(view: RunView, finding: Finding, judged: JudgedCase): BadReply | undefined {
+  const failure = specFailureOf(view, judged);
+  const chat = decisiveObservation(view, judged);
   if (failure === undefined || chat === undefined || responseOfProvider(chat)?.status !== 200) return undefined;
   const { spec, step } = failure;
   const [call, ...others] = modelCallsInSpecs([{ ...spec, steps: step === undefined ? spec.steps : [step] }]);
-  if (call === undefined || others.length > 0 || lostItsTools(view, testCase)) return undefined;
+  if (call === undefined || others.length > 0 || lostItsTools(view, judged)) return undefined;
   const node = chat.question.factors.node ?? httpResponseOf(chat)?.servedBy?.node;
-  const reply = { testCase, chat, node, prompt: promptOf(call.messages), members: membersIn(testCase, 'wrongMembers') };
+  const reply = { judged, chat, node, prompt: promptOf(call.messages), members: membersIn(judged, 'wrongMembers') };
   if (reply.members.length > 0 || !blamesOnlyProviders(finding)) return reply;
   // The run did not ask the members one by one, but the diagnosis may single one out.
   const suspects = turnTakersOf(view, node, call.model).filter((name) =>
@@ -52,14 +52,14 @@ function badReplyOf(view: RunView, finding: Finding, testCase: JudgedCase): BadR
   return suspects.length === 1 ? { ...reply, members: suspects } : reply;
 }
 
-function responseOf(view: RunView, member: string, { testCase, chat, prompt, members }: BadReply): ReplayedResponse | undefined {
+function responseOf(view: RunView, member: string, { judged, chat, prompt, members }: BadReply): ReplayedResponse | undefined {
   const isOwnReply = (other: Observation): boolean =>
     sentChatOf(other).model === member && sentChatOf(other).text.includes(prompt) && httpResponseOf(other)?.status === 200;
   // A test quotes only one of several wrong members.
   const own = members.length === 1 || isOwnReply(chat) ? chat : (view.record.observations.findLast(isOwnReply) ?? chat);
   const reply = responseOfProvider(own);
   const isCut = /"finish_reason": ?"length"/.test(reply?.body ?? '');
-  if (failsOnTime(view, testCase)) return { ...(own !== chat && reply), delayMs: Math.round(own.durationMs) };
+  if (failsOnTime(view, judged)) return { ...(own !== chat && reply), delayMs: Math.round(own.durationMs) };
   return reply && { ...reply, ...(isCut && { isCut }) };
 }
 
@@ -69,26 +69,26 @@ function badMemberOf(view: RunView, member: string, replies: readonly BadReply[]
   const [example] = own;
   const response = example && responseOf(view, member, example);
   if (example === undefined || response === undefined) return undefined;
-  const { part } = example.testCase.test;
+  const { part } = example.judged.test;
   const tests = view.cases.filter((judged) => isSpecCase(judged) && judged.test.part === part);
   // If the member was right for another node, the failure is on the link to it.
-  const isRightElsewhere = tests.some((test) => membersIn(test, 'rightMembers').includes(member));
+  const isRightElsewhere = tests.some((judged) => membersIn(judged, 'rightMembers').includes(member));
   const nodes = isRightElsewhere ? uniq(own.flatMap(({ node }) => node ?? [])) : undefined;
   const { provider, model } = memberNamed(member);
-  const mayBeItsTurn = ({ testCase, chat, node }: BadReply): boolean =>
-    testCase.result.code === example.testCase.result.code &&
+  const mayBeItsTurn = ({ judged, chat, node }: BadReply): boolean =>
+    judged.result.code === example.judged.result.code &&
     (readingOf(chat).meaning.servedBy ?? provider) === provider &&
     (node === undefined || (nodes?.includes(node) ?? true));
   return {
     rule: { provider, model, contains: example.prompt, ...(nodes && { nodes }), response },
-    cases: replies.filter((reply) => own.includes(reply) || mayBeItsTurn(reply)).map(({ testCase }) => testCase),
+    cases: replies.filter((reply) => own.includes(reply) || mayBeItsTurn(reply)).map(({ judged }) => judged),
   };
 }
 
 /** Reads the results of the tests, and not their chats, because the order and the tokens of those differ between versions. */
 export function badMembers(view: RunView, findings: readonly Pick<RecordedFinding, 'finding' | 'cases'>[]): readonly BadMember[] {
-  const replies = findings.flatMap(({ finding, cases }) => cases.flatMap((testCase) => badReplyOf(view, finding, testCase) ?? []));
-  return Object.values(groupBy(replies, ({ testCase: judged, prompt }) => JSON.stringify([judged.test.part, prompt]))).flatMap((alike) =>
+  const replies = findings.flatMap(({ finding, cases }) => cases.flatMap((judged) => badReplyOf(view, finding, judged) ?? []));
+  return Object.values(groupBy(replies, ({ judged, prompt }) => JSON.stringify([judged.test.part, prompt]))).flatMap((alike) =>
     uniq(alike.flatMap(({ members }) => members)).flatMap((member) => badMemberOf(view, member, alike) ?? []),
   );
 }

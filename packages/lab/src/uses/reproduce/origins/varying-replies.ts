@@ -21,9 +21,9 @@ export function withOtherWrongReplies(
   const replies = sent.filter(isReplyToSpec);
   const keyOf = (request: SentRequest): string => `${callOf(request.observation)} ${keyOnAnyNode(request)}`;
   const missed = new Map(
-    failed.flatMap((testCase) => {
-      const failure = specFailureOf(view, testCase);
-      const decisive = decisiveObservation(view, testCase);
+    failed.flatMap((judged) => {
+      const failure = specFailureOf(view, judged);
+      const decisive = decisiveObservation(view, judged);
       const example = replies.find(({ observation }) => observation === decisive);
       if (example === undefined || failure?.assertion === undefined || !failsOnWords(failure) || needsRun(failure.assertion)) return [];
       return [[keyOf(example), failure.assertion] as const];
