@@ -10,7 +10,7 @@ import { loadCluster } from '../../packages/aisbf-check/src/cluster-file/load.js
 import { contractFor } from '../../packages/aisbf-check/src/contracts/registry.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
-import { makeAccounts, urlsOfThem } from '../probe/support/documented-grants.js';
+import { makeAccounts, urlsOfThem } from '../runner/support/documented-grants.js';
 
 let lab: Lab;
 let folder: string;

@@ -6,7 +6,7 @@ import { createDiscovery } from '../../packages/aisbf-check/src/cli/init/discove
 import { draftProblem } from '../../packages/aisbf-check/src/cli/init/draft-cluster.js';
 import { runInitDialog } from '../../packages/aisbf-check/src/cli/init/run-dialog.js';
 import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
-import { httpServer } from '../probe/support/servers.js';
+import { httpServer } from '../runner/support/servers.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';
 

@@ -1,7 +1,7 @@
 import { range } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { screenRowsOf } from '../../tools/corpus/report-length.js';
-import { completion, type Received, type Respond, startCluster } from '../probe/specs/scripted-cluster.js';
+import { completion, type Received, type Respond, startCluster } from '../runner/specs/scripted-cluster.js';
 import { aWorkspace } from './command-line.js';
 
 const chatSpec = (index: number) =>

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { completion, type Respond, startCluster } from '../probe/specs/scripted-cluster.js';
+import { completion, type Respond, startCluster } from '../runner/specs/scripted-cluster.js';
 import { inThisProcess } from './command-line.js';
 
 const HOME = '- { name: home, request: GET /home }';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { httpServer } from '../probe/support/servers.js';
+import { httpServer } from '../runner/support/servers.js';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Respond, startCluster, stream } from '../probe/specs/scripted-cluster.js';
-import { respondWith } from '../probe/specs/scripted-providers.js';
+import { type Respond, startCluster, stream } from '../runner/specs/scripted-cluster.js';
+import { respondWith } from '../runner/specs/scripted-providers.js';
 import { aWorkspace } from './command-line.js';
 
 const spec = (name: string): string =>

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { send } from '../../../packages/lab/src/support/send.js';
-import { httpServer } from '../../probe/support/servers.js';
+import { httpServer } from '../../runner/support/servers.js';
 import { aWorkspace, type CommandOutput } from '../command-line.js';
 import { PLANTED, plant, plantedFiles } from './planted-files.js';
 import { keysWithout, textKeysOf } from './schema-texts.js';

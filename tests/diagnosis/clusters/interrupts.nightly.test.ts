@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'v
 import { parseDocument } from 'yaml';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../../packages/lab/src/model/lab.js';
-import { httpServer, type TestServer } from '../../probe/support/servers.js';
+import { httpServer, type TestServer } from '../../runner/support/servers.js';
 
 const root = join(import.meta.dirname, '../../..');
 const TOOL = join(root, 'packages/aisbf-check/bin/aisbf-check.js');

@@ -72,7 +72,7 @@ describe('the comparison', () => {
   });
 });
 
-// Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
+// Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/runner/specs,
 // those of `gate --against` in changes/against, that of a DNS name in tests/cli/dns-nodes.test.ts,
 // and that of the dashboard in tests/diagnosis/specs-alone.nightly.test.ts.
 const SHOWN_ELSEWHERE =

@@ -1,6 +1,6 @@
 import { newSecret, pick, SECRET_NAMES, textWithSecret } from '../../../packages/aisbf-check/testing/record/planted-secrets.js';
 import { seededRandom } from '../../../packages/lab/src/topology/seeded-random.js';
-import type { Received, Reply } from '../../probe/specs/scripted-cluster.js';
+import type { Received, Reply } from '../../runner/specs/scripted-cluster.js';
 
 // Generates specs and responses that have a private word at every position, and a secret of some shape.
 

@@ -4,8 +4,8 @@ import { buffer } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
 import { aWorkspace, inChildProcess, inThisProcess } from '../../cli/command-line.js';
-import { completion } from '../../probe/specs/scripted-cluster.js';
-import { httpServer } from '../../probe/support/servers.js';
+import { completion } from '../../runner/specs/scripted-cluster.js';
+import { httpServer } from '../../runner/support/servers.js';
 import { PRIVATE, plantedCases, SECRET } from './planted-cases.js';
 import { startReceivers } from './receivers.js';
 

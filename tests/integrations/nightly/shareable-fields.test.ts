@@ -5,7 +5,7 @@ import { fingerprintOf } from '../../../packages/aisbf-check/src/model/fingerpri
 import { assessmentFor } from '../../../packages/aisbf-check/src/privacy/assessment-for.js';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import { loadReporter, reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
-import { completion, type Reply, type Respond, runSpecs } from '../../probe/specs/scripted-cluster.js';
+import { completion, type Reply, type Respond, runSpecs } from '../../runner/specs/scripted-cluster.js';
 import { PRIVATE, plantedCases, SECRET } from './planted-cases.js';
 
 const around = (pattern: RegExp, text: string): string | undefined => {

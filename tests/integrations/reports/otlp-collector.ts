@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { type MethodDefinition, Server, ServerCredentials } from '@grpc/grpc-js';
 import { ExportTraceServiceRequest, ExportTraceServiceResponse } from '../../../tools/test-deps/otlp-messages.js';
-import { httpServer } from '../../probe/support/servers.js';
+import { httpServer } from '../../runner/support/servers.js';
 import { type ExportedSpan, spansIn } from './otlp-spans.js';
 
 const exportMethod: MethodDefinition<object, object> = {

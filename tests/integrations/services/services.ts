@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
-import { httpServer } from '../../probe/support/servers.js';
+import { httpServer } from '../../runner/support/servers.js';
 
 type Reply = readonly [status: number, body?: unknown, headers?: Readonly<Record<string, string>>];
 

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createVitest } from 'vitest/node';
 import { aisbfCheck } from '../../../packages/aisbf-check/src/vitest/index.js';
-import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { completion, startCluster } from '../../runner/specs/scripted-cluster.js';
 import { aProject } from './project.js';
 
 const SPEC = '- { name: a, as: ops, steps: [{ request: GET /first }, { chat: { model: p/m, prompt: hi } }] }';

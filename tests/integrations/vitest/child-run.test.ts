@@ -8,7 +8,7 @@ import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import type { SuiteOptions } from '../../../packages/aisbf-check/src/vitest/options.js';
 import { planSuite } from '../../../packages/aisbf-check/src/vitest/suite-plan.js';
 import { runForSuite } from '../../../packages/aisbf-check/src/vitest/suite-run.js';
-import { type Respond, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { type Respond, startCluster } from '../../runner/specs/scripted-cluster.js';
 import { aProject, PLAIN_CONFIG } from './project.js';
 
 const WRITES = `- name: a thing is saved

@@ -6,8 +6,8 @@ import { CaseOutcomes } from '../../../packages/aisbf-check/src/vitest/case-outc
 import type { PassedTests, RunJob, SelectedFile } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { holdPort } from '../../../packages/fake-aisbf/src/net/port-hold.js';
-import { completion, runSpecs as runOnNodes, startCluster } from '../../probe/specs/scripted-cluster.js';
-import { type Answer, errorOf, respondWith } from '../../probe/specs/scripted-providers.js';
+import { completion, runSpecs as runOnNodes, startCluster } from '../../runner/specs/scripted-cluster.js';
+import { type Answer, errorOf, respondWith } from '../../runner/specs/scripted-providers.js';
 
 afterEach(() => void vi.unstubAllEnvs());
 

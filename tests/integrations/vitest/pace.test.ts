@@ -5,7 +5,7 @@ import type { SuiteOptions } from '../../../packages/aisbf-check/src/vitest/opti
 import { planSuite } from '../../../packages/aisbf-check/src/vitest/suite-plan.js';
 import { runForSuite, runRetry } from '../../../packages/aisbf-check/src/vitest/suite-run.js';
 import { testNodes } from '../../../packages/aisbf-check/src/vitest/test-nodes.js';
-import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { completion, startCluster } from '../../runner/specs/scripted-cluster.js';
 import { aProject, pluginConfig } from './project.js';
 
 const CHAT = '- { name: a, as: ops, chat: { model: p/m, prompt: hi }, expect: { content: hello } }';

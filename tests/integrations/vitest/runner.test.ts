@@ -16,7 +16,7 @@ import { runScopeOf } from '../../../packages/aisbf-check/src/vitest/plugin/run-
 import { runSpecs } from '../../../packages/aisbf-check/src/vitest/plugin/spec-run.js';
 import { createRetry } from '../../../packages/aisbf-check/src/vitest/retries.js';
 import { RunnerProcess } from '../../../packages/aisbf-check/src/vitest/runner-process.js';
-import { runSpecs as assessSpecs, type Respond, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { runSpecs as assessSpecs, type Respond, startCluster } from '../../runner/specs/scripted-cluster.js';
 
 afterEach(() => {
   vi.unstubAllEnvs();

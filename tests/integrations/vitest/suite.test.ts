@@ -16,7 +16,7 @@ import { planSuite } from '../../../packages/aisbf-check/src/vitest/suite-plan.j
 import { runForSuite } from '../../../packages/aisbf-check/src/vitest/suite-run.js';
 import { testNodes } from '../../../packages/aisbf-check/src/vitest/test-nodes.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
-import { startCluster } from '../../probe/specs/scripted-cluster.js';
+import { startCluster } from '../../runner/specs/scripted-cluster.js';
 import { certificateFor } from '../../support/certificates.js';
 import { PLAIN_CONFIG } from './project.js';
 

@@ -2,7 +2,7 @@ import { readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
-import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { completion, startCluster } from '../../runner/specs/scripted-cluster.js';
 import { aProject, PLAIN_CONFIG, pluginConfig } from './project.js';
 import { isInstalled, type VitestVersion } from './versions.js';
 

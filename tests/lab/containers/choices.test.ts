@@ -4,7 +4,7 @@ import { connectDocker } from '../../../packages/lab/src/engines/docker/connect.
 import { LAB_LABEL, PART_LABEL } from '../../../packages/lab/src/engines/docker/labels.js';
 import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
-import { expectEnough } from '../../probe/support/documented-grants.js';
+import { expectEnough } from '../../runner/support/documented-grants.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { endpointOf } from '../../../packages/lab/src/components/net/endpoint.js';
 import { createHttpForwarder, sendError } from '../../../packages/lab/src/components/net/http-proxy.js';
 import { inThisProcess, type Workspace } from '../../cli/command-line.js';
-import { httpServer } from '../../probe/support/servers.js';
+import { httpServer } from '../../runner/support/servers.js';
 import { shown } from '../../support/shown.js';
 import { aProject, FOLDER, labWords, PYTHON_APPLICATION, writtenFiles } from './project.js';
 

@@ -5,12 +5,12 @@ import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js'
 import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
 import type { ResultStatus } from '../../../packages/aisbf-check/src/model/test-result.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
-import { expectNoPassAnywhere } from '../../probe/bad-targets/demand.js';
-import { clusterOf } from '../../probe/bad-targets/run-against.js';
-import { renderTable } from '../../probe/bad-targets/table.js';
-import { badTargets } from '../../probe/bad-targets/targets.js';
+import { expectNoPassAnywhere } from '../../runner/bad-targets/demand.js';
+import { clusterOf } from '../../runner/bad-targets/run-against.js';
+import { renderTable } from '../../runner/bad-targets/table.js';
+import { badTargets } from '../../runner/bad-targets/targets.js';
 
-const PAGE = fileURLToPath(new URL('../../probe/bad-targets/bad-targets.md', import.meta.url));
+const PAGE = fileURLToPath(new URL('../../runner/bad-targets/bad-targets.md', import.meta.url));
 const results = new Map<string, Map<string, ResultStatus[]>>();
 let cluster: Cluster;
 

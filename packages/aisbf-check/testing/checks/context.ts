@@ -2,7 +2,7 @@ import type { Cluster, Identity } from '../../src/cluster-file/cluster.js';
 import { contractFor } from '../../src/contracts/registry.js';
 import type { CheckContext } from '../../src/engine/check.js';
 import { Secret } from '../../src/model/secret.js';
-import { NO_LIMITS } from '../probe/no-limits.js';
+import { NO_LIMITS } from '../runner/no-limits.js';
 
 const secret = (name: string): Secret => new Secret(name, `value of ${name}`);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clusterOf } from '../../../testing/probe/clusters.js';
+import { clusterOf } from '../../../testing/runner/clusters.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { hostNameComplaints, type Resolutions, resolveHostNames, sameNodeComplaints } from './host-names.js';
 

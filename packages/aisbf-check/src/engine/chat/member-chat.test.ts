@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { chat, completion, node } from '../../../testing/probe/requests.js';
+import { chat, completion, node } from '../../../testing/runner/requests.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';

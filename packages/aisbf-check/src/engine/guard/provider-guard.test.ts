@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chat, node } from '../../../testing/probe/requests.js';
+import { chat, node } from '../../../testing/runner/requests.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { ChatResult } from './chat-result.js';
 import { ProviderGuard } from './provider-guard.js';

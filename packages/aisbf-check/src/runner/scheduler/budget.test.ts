@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { chat, completion, get, node } from '../../../testing/probe/requests.js';
+import { chat, completion, get, node } from '../../../testing/runner/requests.js';
 import type { Budget } from '../../cluster-file/cluster.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { BudgetLedger } from './budget.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { Constraints } from './constraints.js';
 import { lowestPhase } from './phase.js';

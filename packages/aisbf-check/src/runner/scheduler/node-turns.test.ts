@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { clusterOf, LIMITS } from '../../../testing/runner/clusters.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import { DEFAULT_PER_NODE } from '../../cluster-file/cluster.js';
 import { userAccessProbe } from '../../contracts/chat-target.js';
 import type { HttpRequest } from '../../model/probe-request.js';

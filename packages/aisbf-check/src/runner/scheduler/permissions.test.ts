@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import type { BracketRequest, Change, ConvergenceRequest, ProbeRequest, SqlRequest, Watcher } from '../../model/probe-request.js';
 import { skipIfEffectForbidden } from './permissions.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
-import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { clusterOf, LIMITS } from '../../../testing/runner/clusters.js';
+import { ledgersOf, TIMEOUT } from '../../../testing/runner/ledgers.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import { sqlRequest } from '../../engine/probes/sql.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { skipIfBudgetUsedUp } from './wait-budget.js';

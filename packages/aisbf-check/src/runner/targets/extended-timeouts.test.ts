@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
-import { ledgersOf } from '../../../testing/probe/ledgers.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { clusterOf, LIMITS } from '../../../testing/runner/clusters.js';
+import { ledgersOf } from '../../../testing/runner/ledgers.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import { DEFAULT_TIMEOUTS_MS } from '../../cluster-file/timeouts.js';
 import { extensionMs } from './extended-timeouts.js';
 

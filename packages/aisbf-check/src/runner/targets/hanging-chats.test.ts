@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
-import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { clusterOf, LIMITS } from '../../../testing/runner/clusters.js';
+import { ledgersOf, TIMEOUT } from '../../../testing/runner/ledgers.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { skipIfChatsHang } from './hanging-chats.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ledgersOf } from '../../../testing/probe/ledgers.js';
-import { chat, get, lookedAtTwice, node } from '../../../testing/probe/requests.js';
+import { ledgersOf } from '../../../testing/runner/ledgers.js';
+import { chat, get, lookedAtTwice, node } from '../../../testing/runner/requests.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { inFlight, isSafeToPause, waitingStateOf } from './in-flight.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { ledgersOf, TIMEOUT } from '../../../testing/runner/ledgers.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import { hasFailedUnderOwnLoad } from './own-load.js';
 
 it.each([

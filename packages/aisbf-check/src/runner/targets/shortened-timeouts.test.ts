@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
-import { chat, node } from '../../../testing/probe/requests.js';
+import { ledgersOf, TIMEOUT } from '../../../testing/runner/ledgers.js';
+import { chat, node } from '../../../testing/runner/requests.js';
 import { sqlRequest } from '../../engine/probes/sql.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';

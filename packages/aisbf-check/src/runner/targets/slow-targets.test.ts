@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { ledgersOf } from '../../../testing/probe/ledgers.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { ledgersOf } from '../../../testing/runner/ledgers.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import type { Ledgers } from './ledger.js';
 import { skipIfSlow } from './slow-targets.js';
 

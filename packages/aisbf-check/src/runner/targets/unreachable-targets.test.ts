@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ledgersOf } from '../../../testing/probe/ledgers.js';
-import { get, node } from '../../../testing/probe/requests.js';
+import { ledgersOf } from '../../../testing/runner/ledgers.js';
+import { get, node } from '../../../testing/runner/requests.js';
 import { knownFailure } from './unreachable-targets.js';
 
 const reading = get(node('n2'), '/more');

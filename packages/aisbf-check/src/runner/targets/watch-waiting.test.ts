@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { clusterOf } from '../../../testing/probe/clusters.js';
-import { chat, get, node } from '../../../testing/probe/requests.js';
+import { clusterOf } from '../../../testing/runner/clusters.js';
+import { chat, get, node } from '../../../testing/runner/requests.js';
 import { inFlightForAtLeast } from './in-flight.js';
 import { Ledgers } from './ledger.js';
 import { watchWaiting } from './watch-waiting.js';
