@@ -11,13 +11,13 @@ import { clusterOf, LIMITS, outcomesOf } from '../../packages/aisbf-check/testin
 import { holdPort, type PortHold } from '../../packages/fake-aisbf/src/net/port-hold.js';
 import { type Mariadb, startMariadb } from '../../packages/lab/src/components/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/processes/watchdog.js';
 import { certificateFor } from '../support/certificates.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'store-tls-'));
 const file = (name: string): string => join(folder, name);
 
-let warden: LabWatchdog;
+let watchdog: LabWatchdog;
 let mariadb: Mariadb;
 let redis: RedisServer;
 let tlsPort: PortHold;
@@ -34,24 +34,24 @@ beforeAll(async () => {
     writeFileSync(file(`${name}.pem`), pems.cert);
     writeFileSync(file(`${name}.key`), pems.key);
   }
-  warden = await startLabWatchdog();
+  watchdog = await startLabWatchdog();
   tlsPort = await holdPort();
-  warden.onRelease(tlsPort.release);
+  watchdog.onRelease(tlsPort.release);
   const ssl = [`--ssl-cert=${file('server.pem')}`, `--ssl-key=${file('server.key')}`, `--ssl-ca=${file('client.pem')}`];
-  mariadb = await startMariadb(warden, { name: 'db', args: ssl });
+  mariadb = await startMariadb(watchdog, { name: 'db', args: ssl });
   await mariadb.script(`
     CREATE DATABASE shop;
     CREATE USER 'plain'@'%' IDENTIFIED BY 'p';
     CREATE USER 'tls'@'%' IDENTIFIED BY 't' REQUIRE SSL;
     CREATE USER 'certified'@'%' IDENTIFIED BY 'c' REQUIRE X509;
   `);
-  redis = await startRedis(warden, { name: 'redis', args: tlsArgs(tlsPort.port, 'server', 'no') });
+  redis = await startRedis(watchdog, { name: 'redis', args: tlsArgs(tlsPort.port, 'server', 'no') });
   strict = await holdPort();
-  warden.onRelease(strict.release);
-  await startRedis(warden, { name: 'strict', args: tlsArgs(strict.port, 'named', 'yes') });
+  watchdog.onRelease(strict.release);
+  await startRedis(watchdog, { name: 'strict', args: tlsArgs(strict.port, 'named', 'yes') });
 });
 afterAll(async () => {
-  await warden?.release();
+  await watchdog?.release();
   rmSync(folder, { recursive: true, force: true });
 });
 

@@ -36,7 +36,7 @@ export const ENTRIES_BY_FOLDER: Readonly<Record<string, Entries>> = {
     'reproduce/index': 'uses/reproduce/index',
     'scenarios/index': 'uses/scenarios/index',
     'vitest/index': 'vitest/index',
-    'process/warden-main': 'processes/warden-main',
+    'process/watchdog-main': 'processes/watchdog-main',
     'by-hand/prepare': 'engines/by-hand/prepare',
     'by-hand/providers': 'engines/by-hand/providers',
     'docker/docker-engine': 'engines/docker/docker-engine',

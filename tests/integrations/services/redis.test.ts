@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import { startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 import { startService } from './services.js';
 
 const CHAT = {
@@ -21,17 +21,20 @@ const BODIES: Readonly<Record<string, unknown>> = {
   '/api/autoselect': {},
 };
 
-let warden: LabWatchdog;
+let watchdog: LabWatchdog;
 let host: string;
 beforeAll(async () => {
-  warden = await startLabWatchdog();
+  watchdog = await startLabWatchdog();
   const bus = await holdPort();
-  warden.onRelease(bus.release);
+  watchdog.onRelease(bus.release);
   // The server owns no hash slot, so it rejects every key.
-  const { endpoint } = await startRedis(warden, { name: 'redis', args: ['--cluster-enabled', 'yes', '--cluster-port', String(bus.port)] });
+  const { endpoint } = await startRedis(watchdog, {
+    name: 'redis',
+    args: ['--cluster-enabled', 'yes', '--cluster-port', String(bus.port)],
+  });
   host = `${endpoint.host}:${endpoint.port}`;
 });
-afterAll(() => warden.release());
+afterAll(() => watchdog.release());
 
 async function findingsOf(url: string, check: string, allow: string) {
   await using node = await startService((_, { url = '' }) => [200, BODIES[url] ?? CHAT]);

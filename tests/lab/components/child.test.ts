@@ -4,24 +4,24 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findBinary } from '../../../packages/lab/src/components/stores/find-binary.js';
 import { type ChildOptions, type LabChildProcess, startChild } from '../../../packages/lab/src/processes/child.js';
 import { labScript } from '../../../packages/lab/src/processes/package-files.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 import { processesOf } from './support/own-lab.js';
 
-let warden: LabWatchdog;
+let watchdog: LabWatchdog;
 
 beforeAll(async () => {
-  warden = await startLabWatchdog();
+  watchdog = await startLabWatchdog();
 });
-afterAll(() => warden.release());
+afterAll(() => watchdog.release());
 
 function shell(name: string, script: string, more: Partial<ChildOptions> = {}): Promise<LabChildProcess> {
   return startChild({
     name,
     command: 'sh',
     args: ['-c', script],
-    env: { PATH: process.env['PATH'], MARK: join(warden.dir, `${name}.ready`) },
-    warden,
-    ready: async () => existsSync(join(warden.dir, `${name}.ready`)),
+    env: { PATH: process.env['PATH'], MARK: join(watchdog.dir, `${name}.ready`) },
+    watchdog,
+    ready: async () => existsSync(join(watchdog.dir, `${name}.ready`)),
     readyTimeoutMs: 20_000,
     ...more,
   });
@@ -47,7 +47,7 @@ describe('starting', () => {
   test('kills a process that never becomes ready', async () => {
     const starting = shell('late', 'echo thinking; exec sleep 1000', { ready: async () => false, readyTimeoutMs: 300 });
     await expect(starting).rejects.toThrow(/^Failed to start late: it was not ready within 300 ms\..*thinking$/s);
-    expect(processesOf(join(warden.dir, 'late.ready'))).toEqual([]);
+    expect(processesOf(join(watchdog.dir, 'late.ready'))).toEqual([]);
   });
 
   test('times out if the readiness check hangs or throws', async () => {
@@ -76,7 +76,7 @@ describe('stopping', () => {
     const child = await shell('deaf', 'trap "" TERM; sleep 1000 & touch $MARK; wait');
     await child.stop();
     expect(await child.exited).toBeNull();
-    await expect.poll(() => processesOf(join(warden.dir, 'deaf.ready'))).toEqual([]);
+    await expect.poll(() => processesOf(join(watchdog.dir, 'deaf.ready'))).toEqual([]);
   });
 
   test('allows repeated calls to stop and kill', async () => {
@@ -101,7 +101,7 @@ describe('stopping', () => {
 
 test('reports a script that has not been built', () => {
   expect(() => labScript('none.js')).toThrow(/Please run npm run build\.$/);
-  expect(existsSync(labScript('process/warden-main.js'))).toBe(true);
+  expect(existsSync(labScript('process/watchdog-main.js'))).toBe(true);
 });
 
 test('programs are found in PATH', () => {

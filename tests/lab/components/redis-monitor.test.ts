@@ -6,7 +6,7 @@ import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
 import { parseMonitorLine } from '../../../packages/lab/src/faults/observe/monitor-line.js';
 import { responseKeysWrittenByHost, watchRedis } from '../../../packages/lab/src/faults/observe/redis-monitor.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 
 describe('a line of MONITOR', () => {
@@ -24,14 +24,14 @@ describe('a line of MONITOR', () => {
 });
 
 describe('watching a real Redis', () => {
-  let warden: LabWatchdog;
+  let watchdog: LabWatchdog;
   let redis: RedisServer;
 
   beforeAll(async () => {
-    warden = await startLabWatchdog();
-    redis = await startRedis(warden, { name: 'redis' });
+    watchdog = await startLabWatchdog();
+    redis = await startRedis(watchdog, { name: 'redis' });
   });
-  afterAll(() => warden.release());
+  afterAll(() => watchdog.release());
 
   const dial = () => new Redis({ ...redis.endpoint });
 

@@ -2,15 +2,15 @@ import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Mariadb, startMariadb } from '../../../packages/lab/src/components/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 import { tcpClient } from './support/tcp-client.js';
 
-let warden: LabWatchdog;
+let watchdog: LabWatchdog;
 
 beforeAll(async () => {
-  warden = await startLabWatchdog();
+  watchdog = await startLabWatchdog();
 });
-afterAll(() => warden.release());
+afterAll(() => watchdog.release());
 
 const isRefused = async (port: number) => (await tcpClient(port)).error() === 'ECONNREFUSED';
 
@@ -18,7 +18,7 @@ describe('MariaDB', () => {
   let database: Mariadb;
 
   beforeAll(async () => {
-    database = await startMariadb(warden, { name: 'db' });
+    database = await startMariadb(watchdog, { name: 'db' });
     await database.script(`
       CREATE DATABASE shop; CREATE TABLE shop.items (id INT PRIMARY KEY, name TEXT);
       CREATE USER 'seller'@'%' IDENTIFIED BY 'pw'; GRANT ALL ON shop.* TO 'seller'@'%';`);
@@ -64,7 +64,7 @@ describe('MariaDB', () => {
   });
 
   test('two servers share no data or port', async () => {
-    const other = await startMariadb(warden, { name: 'db-clone' });
+    const other = await startMariadb(watchdog, { name: 'db-clone' });
     expect(await other.root("SHOW DATABASES LIKE 'shop'")).toEqual([]);
     expect(other.endpoint.port).not.toBe(database.endpoint.port);
     await other.stop();
@@ -75,7 +75,7 @@ describe('Redis', () => {
   let redis: RedisServer;
 
   beforeAll(async () => {
-    redis = await startRedis(warden, { name: 'redis' });
+    redis = await startRedis(watchdog, { name: 'redis' });
   });
 
   test('runs commands in the selected database', async () => {

@@ -3,17 +3,17 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Behaviour } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
 import { startUpstreams, type Upstreams } from '../../../packages/lab/src/components/providers/start-upstreams.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 
-let warden: LabWatchdog;
+let watchdog: LabWatchdog;
 let upstreams: Upstreams;
 
 beforeAll(async () => {
-  warden = await startLabWatchdog();
-  upstreams = await startUpstreams(warden, ['red', 'blue']);
+  watchdog = await startLabWatchdog();
+  upstreams = await startUpstreams(watchdog, ['red', 'blue']);
 });
 afterEach(() => upstreams.revert());
-afterAll(() => warden.release());
+afterAll(() => watchdog.release());
 
 const MESSAGES = [{ role: 'user', content: 'hi' }];
 

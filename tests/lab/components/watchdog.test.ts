@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startChild } from '../../../packages/lab/src/processes/child.js';
 import { identifyProcess, isAlive, pidNamespace } from '../../../packages/lab/src/processes/process-identity.js';
-import { cleanUpAbandonedLabs, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { cleanUpAbandonedLabs, startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 import { ownLab, processesOf } from './support/own-lab.js';
 
 const onLinux = process.platform === 'linux';
@@ -24,7 +24,7 @@ describe.runIf(onLinux)('no lab process outlives its owner', () => {
   test('when the owner is killed', async () => {
     const { owner, dir } = await ownLab('stay');
     const commands = processesOf(dir).map(({ command }) => command);
-    for (const part of ['mariadbd', 'redis-server', 'warden-main.js']) expect(commands.join('\n')).toContain(part);
+    for (const part of ['mariadbd', 'redis-server', 'watchdog-main.js']) expect(commands.join('\n')).toContain(part);
     owner.kill('SIGKILL');
     await expect.poll(() => processesOf(dir), pollOptions).toEqual([]);
     await expect.poll(() => existsSync(dir), pollOptions).toBe(false);
@@ -33,12 +33,12 @@ describe.runIf(onLinux)('no lab process outlives its owner', () => {
   test('when the watchdog is killed too: the next lab cleans up, and leaves running labs alone', async () => {
     const neighbour = await ownLab('stay');
     const { owner, dir } = await ownLab('stay');
-    const watchdogProcess = processesOf(dir).find(({ command }) => command.includes('warden-main.js'));
+    const watchdogProcess = processesOf(dir).find(({ command }) => command.includes('watchdog-main.js'));
     process.kill(watchdogProcess?.pid ?? Number.NaN, 'SIGKILL');
     owner.kill('SIGKILL');
     await once(owner, 'exit');
-    const warden = await startLabWatchdog();
-    onTestFinished(() => warden.release());
+    const watchdog = await startLabWatchdog();
+    onTestFinished(() => watchdog.release());
     expect(processesOf(dir)).toEqual([]);
     expect(existsSync(dir)).toBe(false);
     expect(existsSync(neighbour.dir)).toBe(true);
@@ -53,36 +53,36 @@ describe.runIf(onLinux)('no lab process outlives its owner', () => {
   });
 
   test('including grandchildren that left the process group', async () => {
-    const warden = await startLabWatchdog();
+    const watchdog = await startLabWatchdog();
     const child = await startChild({
       name: 'parent',
       command: 'sh',
       args: ['-c', 'setsid sleep 1000 & exec sleep 1000'],
       env: { PATH: process.env['PATH'] },
-      warden,
-      ready: async () => processesOf(warden.dir).filter(({ command }) => command.startsWith('sleep')).length === 2,
+      watchdog,
+      ready: async () => processesOf(watchdog.dir).filter(({ command }) => command.startsWith('sleep')).length === 2,
       readyTimeoutMs: 10_000,
     });
-    await warden.release();
-    expect(processesOf(warden.dir)).toEqual([]);
+    await watchdog.release();
+    expect(processesOf(watchdog.dir)).toEqual([]);
     expect(await child.exited).toBeNull();
   });
 });
 
 test('release kills adopted processes and can be called twice', async () => {
-  const warden = await startLabWatchdog();
-  expect(warden.dir.length).toBeLessThan(60);
+  const watchdog = await startLabWatchdog();
+  expect(watchdog.dir.length).toBeLessThan(60);
   const pid = sleeper();
   const identity = identifyProcess(pid);
-  warden.adopt(pid);
+  watchdog.adopt(pid);
   let releaseCount = 0;
-  warden.onRelease(() => {
+  watchdog.onRelease(() => {
     releaseCount += 1;
   });
-  await warden.release();
-  await warden.release();
+  await watchdog.release();
+  await watchdog.release();
   expect(identity !== undefined && isAlive(identity)).toBe(false);
-  expect(existsSync(warden.dir)).toBe(false);
+  expect(existsSync(watchdog.dir)).toBe(false);
   expect(releaseCount).toBe(1);
 });
 

@@ -44,7 +44,7 @@ export async function startHaproxy(lab: Lab): Promise<Haproxy> {
     command: program,
     args: ['-db', '-f', file],
     env: process.env,
-    warden: lab.internals.warden,
+    watchdog: lab.internals.warden,
     // HAProxy forwards requests until it has checked and ejected every node.
     ready: async () => (await send(`${url}/`, { timeoutMs: 2000 })).status === 503,
     readyTimeoutMs: 30_000,

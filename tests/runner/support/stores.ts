@@ -2,7 +2,7 @@ import type { MysqlTarget, RedisTarget } from '../../../packages/aisbf-check/src
 import { Secret } from '../../../packages/aisbf-check/src/model/secret.js';
 import { type Mariadb, startMariadb } from '../../../packages/lab/src/components/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
+import { startLabWatchdog } from '../../../packages/lab/src/processes/watchdog.js';
 
 export interface Stores extends AsyncDisposable {
   readonly mariadb: Mariadb;
@@ -15,9 +15,9 @@ export const STORE_PASSWORD = 'store-password-canary';
 
 /** A real database with a table of tokens and an account that can read and one that can write, and a real Redis. */
 export async function startStores(): Promise<Stores> {
-  const warden = await startLabWatchdog();
-  const mariadb = await startMariadb(warden, { name: 'db' });
-  const redis = await startRedis(warden, { name: 'redis' });
+  const watchdog = await startLabWatchdog();
+  const mariadb = await startMariadb(watchdog, { name: 'db' });
+  const redis = await startRedis(watchdog, { name: 'redis' });
   await mariadb.script(`
     CREATE DATABASE shop;
     CREATE TABLE shop.tokens (id BIGINT AUTO_INCREMENT PRIMARY KEY, token VARCHAR(255), note TEXT, made DATETIME DEFAULT NOW(), big BIGINT);
@@ -37,6 +37,6 @@ export async function startStores(): Promise<Stores> {
       responsePrefix: 'p:response:',
       maxTtlSeconds: 600,
     },
-    [Symbol.asyncDispose]: () => warden.release(),
+    [Symbol.asyncDispose]: () => watchdog.release(),
   };
 }

@@ -5,7 +5,7 @@ import type { DockerHandles } from '../engines/docker/handles.js';
 import type { Expected, TargetedFault } from '../faults/targeted-fault.js';
 import type { ClusterDocument, LabAddresses } from '../generated-files/cluster-document.js';
 import type { LabSecrets } from '../generated-files/secrets.js';
-import type { LabWatchdog } from '../processes/warden.js';
+import type { LabWatchdog } from '../processes/watchdog.js';
 import type { EditableValue } from '../support/edits.js';
 import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
 

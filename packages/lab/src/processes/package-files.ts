@@ -27,7 +27,7 @@ export const fakeAisbfPackageFolder = (): string => dirname(createRequire(import
 
 /**
  * The path of a compiled script of this package, so that child processes run plain JavaScript even when the caller runs from `src`.
- * @param relative path below `dist`, for example `process/warden-main.js`
+ * @param relative path below `dist`, for example `process/watchdog-main.js`
  */
 export const labScript = (relative: string): string => requireBuilt(join(dirname(findAbove('package.json')), 'dist', relative));
 

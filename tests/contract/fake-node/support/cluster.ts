@@ -8,7 +8,7 @@ import { type Mariadb, startMariadb } from '../../../../packages/lab/src/compone
 import { type RedisServer, startRedis } from '../../../../packages/lab/src/components/stores/redis.js';
 import { startChild } from '../../../../packages/lab/src/processes/child.js';
 import { fakeAisbfScriptPath } from '../../../../packages/lab/src/processes/package-files.js';
-import { startLabWatchdog } from '../../../../packages/lab/src/processes/warden.js';
+import { startLabWatchdog } from '../../../../packages/lab/src/processes/watchdog.js';
 import { type FileOptions, writeFiles } from './files.js';
 import { seedSql } from './seed.js';
 import { startTestUpstream, type TestUpstream } from './upstream.js';
@@ -48,10 +48,10 @@ export interface TestCluster {
 const database = 'aisbf_prod';
 
 export async function startTestCluster(): Promise<TestCluster> {
-  const warden = await startLabWatchdog();
+  const watchdog = await startLabWatchdog();
   const [mysql, redis, ...upstreams] = await Promise.all([
-    startMariadb(warden, { name: 'mariadb' }),
-    startRedis(warden, { name: 'redis' }),
+    startMariadb(watchdog, { name: 'mariadb' }),
+    startRedis(watchdog, { name: 'redis' }),
     startTestUpstream('s1'),
     startTestUpstream('s2'),
     startTestUpstream('s3'),
@@ -67,7 +67,7 @@ export async function startTestCluster(): Promise<TestCluster> {
     redis,
     upstreams,
     async startNode({ name = 'node', keepHome = false, args = [], env = {}, ...files } = {}) {
-      const home = join(warden.dir, name);
+      const home = join(watchdog.dir, name);
       if (!keepHome) {
         await rm(home, { recursive: true, force: true });
         const addresses = [one.address, two.address, three.address] as const;
@@ -85,7 +85,7 @@ export async function startTestCluster(): Promise<TestCluster> {
           command: process.execPath,
           args: [fakeAisbfScriptPath('node/main.js'), '--port', String(held.port), ...args],
           env: { PATH: process.env['PATH'], HOME: home, ...env },
-          warden,
+          watchdog,
           ready: async () => (await request(`${url}/`)).statusCode === 200,
           readyTimeoutMs: 20_000,
         });
@@ -100,7 +100,7 @@ export async function startTestCluster(): Promise<TestCluster> {
     },
     async stop() {
       await Promise.all(upstreams.map((upstream) => upstream.close()));
-      await warden.release();
+      await watchdog.release();
     },
   };
 }

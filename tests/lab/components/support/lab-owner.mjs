@@ -5,15 +5,15 @@ import { createJiti } from 'jiti';
 
 const then = process.argv[2];
 const lab = createJiti(new URL('../../../../packages/lab/src/', import.meta.url).href);
-const { startLabWatchdog } = await lab.import('./processes/warden.js');
+const { startLabWatchdog } = await lab.import('./processes/watchdog.js');
 const { startMariadb } = await lab.import('./components/stores/mariadb.js');
 const { startRedis } = await lab.import('./components/stores/redis.js');
 
-const warden = await startLabWatchdog();
+const watchdog = await startLabWatchdog();
 if (then === 'stay') {
-  await startMariadb(warden, { name: 'mysql' });
-  await startRedis(warden, { name: 'redis' });
+  await startMariadb(watchdog, { name: 'mysql' });
+  await startRedis(watchdog, { name: 'redis' });
   // Whatever they do, they are this process's children; it never ends by itself.
   setInterval(() => undefined, 3_600_000);
 }
-process.stdout.write(`${warden.dir}\n`);
+process.stdout.write(`${watchdog.dir}\n`);

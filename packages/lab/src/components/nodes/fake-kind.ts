@@ -44,7 +44,7 @@ export function fakeNodeKind(options: FakeKindOptions = { repair: false }): Node
           http_proxy: node.proxy,
           WEB_CONCURRENCY: node.workers?.toString(),
         },
-        warden: node.warden,
+        watchdog: node.watchdog,
         ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 2000 })).status === 200,
         readyTimeoutMs: 20_000,
       }),

@@ -1,6 +1,6 @@
 import type { LabContract, NodeKindName } from '../../model/lab-options.js';
 import type { LabChildProcess } from '../../processes/child.js';
-import type { LabWatchdog } from '../../processes/warden.js';
+import type { LabWatchdog } from '../../processes/watchdog.js';
 import type { LabSpec } from '../../topology/spec.js';
 import type { Mariadb } from '../stores/mariadb.js';
 
@@ -16,10 +16,10 @@ export interface NodeStart {
   readonly workers?: number | undefined;
   /** The node's HTTP forward proxy. */
   readonly proxy: string;
-  readonly warden: LabWatchdog;
+  readonly watchdog: LabWatchdog;
 }
 
-export type ContainerNodeStart = Omit<NodeStart, 'warden' | 'proxy' | 'workers'>;
+export type ContainerNodeStart = Omit<NodeStart, 'watchdog' | 'proxy' | 'workers'>;
 
 export interface ContainerLaunch {
   readonly command: readonly string[];
@@ -36,7 +36,7 @@ export interface NodeKind {
   /** Returns true, or the reason why such nodes cannot be started here and what to do about it. */
   available(spec: Pick<LabSpec, 'contract' | 'release'>): Promise<true | string>;
   /** Returns SQL that fills an empty schema with the tables and rows that a node creates at its first start. */
-  tables(spec: LabSpec, server: Mariadb, warden: LabWatchdog): Promise<string>;
+  tables(spec: LabSpec, server: Mariadb, watchdog: LabWatchdog): Promise<string>;
   /** Starts a node as a local process, and resolves once `GET /` succeeds. */
   start(node: NodeStart): Promise<LabChildProcess>;
   /** The image for the nodes' containers: `node` (Node.js) or `aisbf` (Python). */

@@ -23,7 +23,7 @@ async function startLocalNode(node: NodeStart, options: RealKindOptions) {
   return startChild({
     ...(await localLaunchCommand(node, requireInstallation(node, options.python), options)),
     name: node.id,
-    warden: node.warden,
+    watchdog: node.watchdog,
     ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 5000 })).status === 200,
     readyTimeoutMs: READY_TIMEOUT_MS,
   });
@@ -41,7 +41,8 @@ export function realNodeKind(options: RealKindOptions = { repair: false }): Node
       return typeof found === 'string' ? found : true;
     },
     // An unpatched release may be unable to create its tables in MySQL. So the tables always come from a patched node.
-    tables: (spec, server, warden) => makeTables({ spec, server, warden, start: (node) => startLocalNode(node, { python, repair: true }) }),
+    tables: (spec, server, watchdog) =>
+      makeTables({ spec, server, watchdog, start: (node) => startLocalNode(node, { python, repair: true }) }),
     start: (node) => startLocalNode(node, options),
     imageRole: 'aisbf',
     async contained(node) {

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import { startChild } from '../../processes/child.js';
-import type { LabWatchdog } from '../../processes/warden.js';
+import type { LabWatchdog } from '../../processes/watchdog.js';
 import { safeName } from '../../support/safe-name.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { copyTemplate, mysqlDataTemplate } from './data-template.js';
@@ -78,7 +78,7 @@ export async function startMariadb(watchdog: LabWatchdog, options: MariadbOption
       // A TMPDIR or MYSQL_HOME of the caller must not leak into the server.
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
       cwd: folder,
-      warden: watchdog,
+      watchdog,
       ready: ping,
       readyTimeoutMs: READY_TIMEOUT_MS,
     });

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import { startChild } from '../../processes/child.js';
-import type { LabWatchdog } from '../../processes/warden.js';
+import type { LabWatchdog } from '../../processes/watchdog.js';
 import { safeName } from '../../support/safe-name.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { sendRedis } from './redis-commands.js';
@@ -77,7 +77,7 @@ export async function startRedis(watchdog: LabWatchdog, options: RedisOptions): 
       ],
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
       cwd: folder,
-      warden: watchdog,
+      watchdog,
       ready: async () => (await commandIn(0, 'PING')) === 'PONG',
       readyTimeoutMs: READY_TIMEOUT_MS,
     });

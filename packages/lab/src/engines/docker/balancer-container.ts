@@ -38,7 +38,7 @@ const FIRST_GENERATION = 1;
  */
 export async function startBalancerContainer(context: ContainerContext, options: BalancerContainerOptions): Promise<BalancerContainer> {
   const program = balancerPrograms[options.image.role];
-  const labFolder = context.warden.dir;
+  const labFolder = context.watchdog.dir;
   const sharedNetwork = context.front;
   const folder = path.join(labFolder, 'balancer');
   const file = path.join(folder, program.file);

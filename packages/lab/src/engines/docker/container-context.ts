@@ -1,10 +1,10 @@
-import type { LabWatchdog } from '../../processes/warden.js';
+import type { LabWatchdog } from '../../processes/watchdog.js';
 import type { HostLink } from './host-link.js';
 import type { ChosenImage } from './images.js';
 import type { LabNetwork } from './networks.js';
 
 export interface ContainerContext {
-  readonly warden: LabWatchdog;
+  readonly watchdog: LabWatchdog;
   /** The network that MySQL, Redis, the balancer and the nodes share. There, a node has a URL such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
   readonly link: HostLink;

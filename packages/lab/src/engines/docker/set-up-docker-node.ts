@@ -39,7 +39,7 @@ export async function setUpDockerNode(node: SpecNode, network: LabNetwork, share
   ]);
   const outboundPort = Number(new URL(outboundProxy.url).port);
   await Promise.all([link.expose(balancerProxy.port), link.expose(outboundPort)]);
-  const labFolder = context.warden.dir;
+  const labFolder = context.watchdog.dir;
   const home = dockerNodeHomeDir(labFolder, node);
   const setup = buildSetup(plan.spec, node, {
     folder: `${home}/.aisbf`,

@@ -37,7 +37,7 @@ export async function startStoreContainer(
   plan: StorePlan,
 ): Promise<StoreContainer> {
   const { port, ready, ...containerOptions } = plan;
-  const labFolder = context.warden.dir;
+  const labFolder = context.watchdog.dir;
   const { link } = context;
   const sharedNetwork = context.front;
   const container = await startContainer(labFolder, {

@@ -10,7 +10,7 @@ import { startRedis } from '../../components/stores/redis.js';
 import { missingStorePrograms } from '../../components/stores/store-programs.js';
 import { serverSeed } from '../../generated-files/seed-sql.js';
 import { adviceForRepositoryOrPackage } from '../../processes/package-files.js';
-import { type LabWatchdog, startLabWatchdog } from '../../processes/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../processes/watchdog.js';
 import { createEditableValue } from '../../support/edits.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { WINDOWS_REASON } from '../../support/refuse-windows.js';
@@ -49,7 +49,7 @@ async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLa
     spec,
     secrets,
     kind: nodeKind,
-    warden: watchdog,
+    watchdog,
     mysql: mysql.endpoint,
     redis: redis.endpoint,
     upstreams: fakeProviders,
@@ -70,7 +70,7 @@ async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLa
   return assembleLab({
     engine: 'native',
     plan,
-    warden: watchdog,
+    watchdog,
     mysql,
     tables,
     redis,

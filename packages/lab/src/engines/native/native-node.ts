@@ -6,7 +6,7 @@ import type { NodeSetup } from '../../generated-files/node-files.js';
 import { writeHome } from '../../generated-files/write-home.js';
 import type { LabNode } from '../../model/lab-parts.js';
 import type { LabChildProcess } from '../../processes/child.js';
-import type { LabWatchdog } from '../../processes/warden.js';
+import type { LabWatchdog } from '../../processes/watchdog.js';
 import { createEditableValue } from '../../support/edits.js';
 import { safeName } from '../../support/safe-name.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
@@ -20,7 +20,7 @@ export interface NativeNodeOptions extends Pick<LabNode, 'home'> {
   readonly kind: NodeKind;
   readonly setup: NodeSetup;
   readonly sessionSecret: string;
-  readonly warden: LabWatchdog;
+  readonly watchdog: LabWatchdog;
   /** Reserves the node's port, even while the node is down. */
   readonly hold: PortHold;
 }
@@ -30,7 +30,7 @@ export function nativeNodeHomeDir(watchdog: Pick<LabWatchdog, 'dir'>, node: Spec
 }
 
 export function createNativeNode(options: NativeNodeOptions): LabNode {
-  const { spec, home, own, wires, egress, kind, warden } = options;
+  const { spec, home, own, wires, egress, kind, watchdog } = options;
   const setup = createEditableValue(options.setup);
   let child: LabChildProcess | undefined;
   let logLengthAtStart = 0;
@@ -42,7 +42,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     const release = nodeSetup.release ?? options.lab.release;
     const { quirks, workers } = nodeSetup;
     const { contract } = options.lab;
-    return kind.start({ id, home: homeFolder, port, contract, release, quirks, workers, proxy: egress.url, warden });
+    return kind.start({ id, home: homeFolder, port, contract, release, quirks, workers, proxy: egress.url, watchdog });
   }
 
   const node: LabNode = {

@@ -8,7 +8,7 @@ import { fakeProvidersByHostName } from '../../components/providers/upstream-hos
 import { buildSetup } from '../../generated-files/build-setup.js';
 import { globalTokensOf, type LabSecrets } from '../../generated-files/secrets.js';
 import type { LabNode } from '../../model/lab-parts.js';
-import type { LabWatchdog } from '../../processes/warden.js';
+import type { LabWatchdog } from '../../processes/watchdog.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
 import { createNativeNode, nativeNodeHomeDir } from './native-node.js';
 
@@ -16,14 +16,14 @@ export interface NativeShared {
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly kind: NodeKind;
-  readonly warden: LabWatchdog;
+  readonly watchdog: LabWatchdog;
   readonly mysql: Endpoint;
   readonly redis: Endpoint;
   readonly upstreams: Upstreams;
 }
 
 export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Promise<LabNode> {
-  const { spec, secrets, kind, warden } = shared;
+  const { spec, secrets, kind, watchdog } = shared;
   // The port stays reserved for the life of the lab, so that no other process takes it while the node is down.
   const portReservation = await holdPort();
   const nodeEndpoint: Endpoint = { host: '127.0.0.1', port: portReservation.port };
@@ -34,7 +34,7 @@ export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Pro
     startTcpFaultProxy({ name: `${node.id}->redis`, to: shared.redis, from: node.host }),
     startOutboundProxy({ node: node.id, hosts: fakeProvidersByHostName(node, shared) }),
   ]);
-  const home = nativeNodeHomeDir(warden, node);
+  const home = nativeNodeHomeDir(watchdog, node);
   const setup = buildSetup(spec, node, {
     folder: `${home}/.aisbf`,
     port: nodeEndpoint.port,
@@ -54,7 +54,7 @@ export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Pro
     egress: outboundProxy,
     setup,
     sessionSecret: secrets.session,
-    warden,
+    watchdog,
     hold: portReservation,
   });
 }

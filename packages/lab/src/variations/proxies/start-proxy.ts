@@ -47,11 +47,11 @@ const READY_TIMEOUT_MS = 60_000;
 
 /** The proxy stops when the variation is reverted. */
 export async function startProxy({ lab, onRevert }: VariationContext, config: ProxyConfig, upstreams: readonly Upstream[]) {
-  const { warden } = lab.internals;
+  const { warden: watchdog } = lab.internals;
   const binary = programPath(config.program);
   const { port, release } = await holdPort();
-  warden.onRelease(release);
-  const folder = await mkdtemp(join(warden.dir, `${config.program}-`));
+  watchdog.onRelease(release);
+  const folder = await mkdtemp(join(watchdog.dir, `${config.program}-`));
   const instance = { listen: `${LOOPBACK}:${port}`, folder, file: join(folder, config.fileName), binary, upstreams };
   await writeFile(instance.file, `${config.text(instance)}\n`);
   const start = () =>
@@ -61,7 +61,7 @@ export async function startProxy({ lab, onRevert }: VariationContext, config: Pr
       args: config.args(instance),
       env: { PATH: process.env['PATH'], HOME: folder },
       cwd: folder,
-      warden,
+      watchdog,
       ready: () => config.isReady?.(instance) ?? acceptsConnections({ host: LOOPBACK, port }),
       readyTimeoutMs: READY_TIMEOUT_MS,
     });

@@ -9,7 +9,7 @@ import type { NodeSetup } from '../../../generated-files/node-files.js';
 import { sqlStringLiteral } from '../../../generated-files/seed-sql.js';
 import { writeHome } from '../../../generated-files/write-home.js';
 import type { LabChildProcess } from '../../../processes/child.js';
-import type { LabWatchdog } from '../../../processes/warden.js';
+import type { LabWatchdog } from '../../../processes/watchdog.js';
 import { safeName } from '../../../support/safe-name.js';
 import type { LabSpec } from '../../../topology/spec.js';
 import type { Mariadb } from '../../stores/mariadb.js';
@@ -21,7 +21,7 @@ export interface TablesOptions {
   readonly spec: LabSpec;
   /** A running server, on which a temporary schema is created. */
   readonly server: Mariadb;
-  readonly warden: LabWatchdog;
+  readonly watchdog: LabWatchdog;
   readonly start: (node: NodeStart) => Promise<LabChildProcess>;
 }
 
@@ -44,13 +44,13 @@ function withoutRedis(setup: NodeSetup): NodeSetup {
  * Starts a single node on an empty schema, and dumps the tables that the node creates.
  * One node does this alone, because several nodes would race to create AISBF's encryption key.
  */
-export async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
+export async function dumpFirstStart({ spec, server, watchdog, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
   const account = `${sqlStringLiteral(SCHEMA)}@'%'`;
   await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${sqlStringLiteral(password)};
     GRANT ALL ON ${SCHEMA}.* TO ${account}`);
   const reservation = await holdPort();
-  const home = join(warden.dir, 'nodes', 'first-start');
+  const home = join(watchdog.dir, 'nodes', 'first-start');
   const { contract, release } = spec;
   const setup = buildSetup(spec, spec.staging, {
     folder: `${home}/.aisbf`,
@@ -73,7 +73,7 @@ export async function dumpFirstStart({ spec, server, warden, start }: TablesOpti
     quirks: [],
     // This port is closed, so the node reaches no provider.
     proxy: 'http://127.0.0.1:9',
-    warden,
+    watchdog,
   });
   await node.stop();
   reservation.release();

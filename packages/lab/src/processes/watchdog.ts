@@ -28,7 +28,7 @@ export interface LabWatchdog {
  * The watchdog then kills all registered process groups and removes the folder.
  */
 export async function startLabWatchdog(): Promise<LabWatchdog> {
-  const script = labScript('process/warden-main.js');
+  const script = labScript('process/watchdog-main.js');
   await cleanUpAbandonedLabs();
   const dir = makeLabFolder();
   // This process may itself belong to another lab. That lab kills every process that inherits its AISBF_CHECK_LAB_DIR variable.
