@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, type RunnerTestCase, TestRunner, test, vi } from 'vitest';
 import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
-import { messageOf } from '../../../packages/aisbf-check/src/model/is-error.js';
+import { messageOf } from '../../../packages/aisbf-check/src/model/message-of.js';
 import { defineCaseTest, defineFindingTest } from '../../../packages/aisbf-check/src/vitest/define-tests.js';
 import { clusterTests, type SuiteOptions } from '../../../packages/aisbf-check/src/vitest/index.js';
 import type { FileTests, Reply } from '../../../packages/aisbf-check/src/vitest/plugin/protocol.js';

@@ -127,7 +127,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
   });
 
   test("the fake node's examples type-check, and print what they show", async () => {
-    const options = '--noEmit --strict --skipLibCheck --module nodenext --target es2025 --lib es2025,dom,esnext.disposable'.split(' ');
+    const options = '--noEmit --strict --skipLibCheck --module nodenext --target es2026 --lib es2026,dom,esnext.disposable'.split(' ');
     const tsc = [join(root, 'node_modules/typescript/bin/tsc'), ...options, 'src/port.test.ts', 'src/msw.test.ts'];
     expect(await execa(process.execPath, tsc, { cwd: project, reject: false })).toMatchObject({ stdout: '', exitCode: 0 });
     const code = shown(FAKE_README, '```js');

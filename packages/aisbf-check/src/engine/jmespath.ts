@@ -1,5 +1,5 @@
 import { compile, TreeInterpreter } from '@jmespath-community/jmespath';
-import { messageOf } from '../model/is-error.js';
+import { messageOf } from '../model/message-of.js';
 import { type PlainJson, toJson } from './json.js';
 
 export type Projection = { readonly value: PlainJson } | { readonly error: string };

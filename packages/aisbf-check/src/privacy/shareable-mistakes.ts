@@ -1,5 +1,5 @@
 import { ClusterFileError, describeProblems, type Problem } from '../cluster-file/problem.js';
-import { messageOf } from '../model/is-error.js';
+import { messageOf } from '../model/message-of.js';
 
 /** These keys of a spec (a user's test) say who runs it, where and when, or what it expects. Others, such as `chat`, may be private. */
 const KEYS_OUTSIDE_REQUEST = [

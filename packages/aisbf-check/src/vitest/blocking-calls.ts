@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { deserialize, serialize } from 'node:v8';
 import { noop } from 'es-toolkit';
-import { messageOf } from '../model/is-error.js';
+import { messageOf } from '../model/message-of.js';
 import { packSecrets, unpackSecrets } from './secret-transfer.js';
 
 /** The pipe follows the three standard streams and the IPC channel. */

@@ -1,7 +1,7 @@
 import { getCACertificates } from 'node:tls';
 import { omit } from 'es-toolkit';
 import { allChecks } from '../checks/registry.js';
-import { messageOf } from '../model/is-error.js';
+import { messageOf } from '../model/message-of.js';
 import type { RunEvent } from '../record/events.js';
 import { assess } from '../run/assess.js';
 import { type RunChecksResult, recordOf } from '../run/run-checks.js';

@@ -2,7 +2,7 @@ import { changesBetween, touchesAny } from '../../changes/changes-between.js';
 import { stateOf } from '../../changes/state.js';
 import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { toolCommand } from '../../model/tool-command.js';
 import { RECORDS_FOLDER } from '../../record/file-name.js';
 import type { Assessment } from '../../report/assessment.js';

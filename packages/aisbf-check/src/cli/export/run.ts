@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { plural } from '../../model/plural.js';
 import { keepOutOfGit } from '../../record/keep-out-of-git.js';
 import { OutputError } from '../../run/exit-codes.js';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { access, constants, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { runnable } from '../../model/runnable.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { shortPath } from '../output/short-path.js';

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { docsFolder } from '../../model/package-info.js';
 import { runnable } from '../../model/runnable.js';
 import { UsageError } from '../../run/exit-codes.js';

@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../model/did-you-mean.js';
 import type { Allowance } from '../../model/effect.js';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { RECORDS_FOLDER, recordFileName } from '../../record/file-name.js';
 import type { ShardOf } from '../../runner/shard.js';
 import { checkWritable, whyNotWritable } from '../output/writable.js';

@@ -1,6 +1,6 @@
 import { appendFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { runnable } from '../../model/runnable.js';
 import type { Assessment } from '../../report/assessment.js';
 import { loadReporter } from '../../report/registry.js';

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { withForwardSlashes } from '../../model/paths.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { OutputError } from '../../run/exit-codes.js';

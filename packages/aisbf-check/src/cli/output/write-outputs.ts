@@ -1,6 +1,6 @@
 import { appendFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { withForwardSlashes } from '../../model/paths.js';
 import { runnable } from '../../model/runnable.js';
 import { keepOutOfGit } from '../../record/keep-out-of-git.js';

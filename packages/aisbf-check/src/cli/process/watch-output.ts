@@ -1,4 +1,4 @@
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 
 export interface Output {
   on(event: 'error', listener: (error: NodeJS.ErrnoException) => void): unknown;

@@ -1,4 +1,4 @@
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 
 /** The details of a failed request, from which the sender decides whether to retry. */
 export interface Failure extends ErrorOptions {

@@ -1,5 +1,5 @@
 import { ClusterFileError } from '../../cluster-file/problem.js';
-import { messageOf } from '../../model/is-error.js';
+import { messageOf } from '../../model/message-of.js';
 import { terminalText } from '../../report/terminal-text.js';
 import type { Position } from '../test-outcome.js';
 import { vitePath } from '../vite-path.js';

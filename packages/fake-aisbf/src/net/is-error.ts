@@ -1,3 +1,0 @@
-/** Under Jest, an error of Node.js comes from another realm, so `instanceof` misses it. Only `instanceof` finds a DOMException. */
-export const isError = (thrown: unknown): thrown is Error =>
-  thrown instanceof Error || Object.prototype.toString.call(thrown) === '[object Error]';
