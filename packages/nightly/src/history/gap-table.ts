@@ -23,7 +23,7 @@ export class GapTable {
 
   get(job: string): TestingGap | undefined {
     const row = this.#file.current.get('SELECT gap FROM gaps WHERE job = ?', [job]);
-    return row === null ? undefined : JSON.parse(String(row['gap']));
+    return row === undefined ? undefined : JSON.parse(String(row['gap']));
   }
 
   set(job: string, gap: TestingGap): void {

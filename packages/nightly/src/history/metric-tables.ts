@@ -38,7 +38,7 @@ export class MetricTables {
 
   findings(series: string): readonly ExportedFinding[] {
     const row = this.#file.current.get('SELECT findings FROM exported_findings WHERE cluster = ?', [series]);
-    return row === null ? [] : JSON.parse(String(row['findings']));
+    return row === undefined ? [] : JSON.parse(String(row['findings']));
   }
 
   /** Returns the latest owner first. */

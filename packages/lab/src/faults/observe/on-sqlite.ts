@@ -15,9 +15,9 @@ export async function proveUsesSqlite(lab: Lab, node: LabNode): Promise<FaultEvi
   };
 }
 
-/** Deletes a node's SQLite file with its log and lock files. The node must have stopped using it. */
+/** Deletes a node's SQLite file with its logs. The node must have stopped using it. */
 export async function deleteSqliteFile(node: LabNode): Promise<void> {
   const file = sqliteFile(node);
-  const paths = [file, `${file}-wal`, `${file}-shm`, `${file}.lock`];
+  const paths = [file, `${file}-wal`, `${file}-shm`, `${file}-journal`];
   await Promise.all(paths.map((path) => rm(path, { force: true, recursive: true })));
 }
