@@ -1,4 +1,4 @@
-// This file is a user's test. It runs here with msw 2, and at night in a new project with the newest msw.
+// This file is a user's test. It runs here with the locked msw, and at night in a new project with the newest msw.
 import { HttpResponse, http, passthrough } from 'msw';
 import { setupServer } from 'msw/node';
 import { expect, onTestFinished, test } from 'vitest';

@@ -59,7 +59,7 @@ export async function installLocked(project: string, ...tarballs: readonly strin
 }
 
 /** The packages that a project needs in addition to aisbf-check for its own Vitest suite with Allure. */
-const VITEST = { vitest: '4', 'allure-vitest': '3', 'allure-js-commons': '3' };
+const VITEST = { vitest: '5', 'allure-vitest': '3', 'allure-js-commons': '3' };
 
 /** Gives a project all our packages and `VITEST`, for tests whose subject is not the install. */
 export async function copyInstalledPackages(project: string): Promise<void> {

@@ -73,3 +73,12 @@ test('the docs and generated files import only what an install from git exports'
   expect(specifiers).toEqual(expect.arrayContaining(['aisbf-check/vitest', 'aisbf-check/lab/reproduce', 'aisbf-check/fake/msw']));
   expect(specifiers.filter((specifier) => !exported.includes(specifier))).toEqual([]);
 });
+
+test.each(['setup', 'demo', 'test'])('npm run %s asks for a newer Node.js, and fetches none', async (script) => {
+  const older = "Object.defineProperty(process.versions, 'node', { value: '20.20.2' });";
+  const args = ['--import', `data:text/javascript,${encodeURIComponent(older)}`, join(root, 'scripts', `${script}.mjs`)];
+  expect(await execa(process.execPath, args, { reject: false })).toMatchObject({
+    stderr: 'Failed to set up: Node 20.20.2 is too old. Please use Node 26 or newer.',
+    exitCode: 1,
+  });
+});

@@ -54,7 +54,7 @@ beforeAll(async () => {
 });
 
 beforeAll(async () => {
-  await write('package.json', JSON.stringify({ type: 'module', devDependencies: { vitest: '4', msw: '2' } }));
+  await write('package.json', JSON.stringify({ type: 'module', devDependencies: { vitest: '5', msw: '3' } }));
   await installLocked(project, ...Object.values(await packInto(project)));
   const fake = node('node_modules/fake-aisbf/bin/fake-aisbf.js', '--port', '0', '--json');
   for await (const line of createInterface(fake.stdout)) {

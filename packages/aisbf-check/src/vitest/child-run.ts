@@ -23,7 +23,7 @@ function jobOf(folder: string, options: SessionRunOptions): ChildJob {
 }
 
 /**
- * Does what `runInSession` does, but a runner process sends the probes. Vitest 5 kills its workers as soon as it gets a signal, and that process
+ * Does what `runInSession` does, but a runner process sends the probes. Vitest kills its workers as soon as it gets a signal, and that process
  * can still remove its test data. Callbacks, signals and own checks stay in this process.
  */
 export async function runInChildProcess(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {

@@ -8,7 +8,7 @@ export function errorOf({ state, message, position, codeFrame, diff }: TestOutco
   error.name = state === 'failed' ? 'AssertionError' : 'Error';
   // Vitest would read a line of the message that begins with "at" as a stack frame.
   const heading = `${error.name}: ${message.replace(/\n\s*(?=at )/g, ' ')}`;
-  // Without any frame, Vitest 3 parses the message as a Firefox stack trace, which takes minutes for a line with many quotes.
+  // Without any frame, Vitest parses the message as a Firefox stack trace, and takes a text such as `user@host:80:1` for a frame.
   const frame = position === undefined ? 'aisbf-check (native)' : `${position.file}:${position.line}:${position.column}`;
   error.stack = `${heading}\n    at ${frame}`;
   if (codeFrame !== undefined) Object.assign(error, { codeFrame });

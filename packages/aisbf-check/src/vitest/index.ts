@@ -3,6 +3,7 @@ import type { RunChecksOptions, RunChecksResult } from '../run/run-checks.js';
 import { assertTimersFire } from './fake-timers.js';
 import type { ClusterTestsOptions, SuiteOptions } from './options.js';
 import type { TestNode } from './test-nodes.js';
+import { assertCurrentVitest } from './vitest-version.js';
 
 export type { BuiltInCheckName } from './check-names.js';
 export type { NodeResponse } from './node-response.js';
@@ -29,6 +30,7 @@ export interface ClusterTestsResult extends RunChecksResult {
  * @throws {ClusterFileError} if the cluster file is missing or invalid
  */
 export async function clusterTests<Own extends string = never>(options: SuiteOptions<Own> = {}): Promise<ClusterTestsResult> {
+  assertCurrentVitest();
   assertTimersFire();
   const { defineClusterTests } = await import('./cluster-tests.js');
   return defineClusterTests(options);

@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { http, type RequestHandler } from 'msw';
 import type { FakeAisbfOptions, FakeNodeControls } from '../standalone/fake-aisbf.js';
 import { openInProcessNode } from '../standalone/in-process-node.js';
@@ -20,18 +21,21 @@ export interface MockAisbf extends FakeNodeControls, AsyncDisposable {
   stop(): Promise<void>;
 }
 
-/** msw 2 does not end a body when its request is aborted, so an application's time-out would never end a stalled stream. */
-function abortableWith(request: Request, response: Response): Response {
-  if (response.body === null || response.headers.get('content-type')?.startsWith('text/event-stream') !== true) return response;
-  // Under msw 3, only the end of the connection would delimit the body, and an abort would then crash the process in `fetch`.
+const MIN_MSW_MAJOR = 3;
+
+/** The peer range admits an older msw, because npm would otherwise refuse to install the commands beside it. */
+function assertCurrentMsw(): void {
+  const { version }: { version: string } = createRequire(import.meta.url)('msw/package.json');
+  if (Number.parseInt(version, 10) < MIN_MSW_MAJOR)
+    throw new Error(`Failed to mock AISBF: msw ${version} is too old. Please update to msw ${MIN_MSW_MAJOR}, or call startFakeAisbf.`);
+}
+
+/** Under msw, only the end of the connection would delimit a stream, and an abort would then crash the process in `fetch`. */
+function chunked(response: Response): Response {
+  if (response.headers.get('content-type')?.startsWith('text/event-stream') !== true) return response;
   const headers = new Headers(response.headers);
   headers.set('transfer-encoding', 'chunked');
-  const untilAborted = new TransformStream<Uint8Array, Uint8Array>({
-    start: (controller) => request.signal.addEventListener('abort', () => controller.error(request.signal.reason)),
-    // This reference keeps the request alive, without which its signal no longer fires.
-    flush: () => request.signal.throwIfAborted(),
-  });
-  return new Response(response.body.pipeThrough(untilAborted), { status: response.status, headers });
+  return new Response(response.body, { status: response.status, headers });
 }
 
 /**
@@ -43,14 +47,13 @@ function abortableWith(request: Request, response: Response): Response {
  * ```
  */
 export async function mockAisbf({ url = 'http://aisbf.test', ...options }: MockAisbfOptions = {}): Promise<MockAisbf> {
+  assertCurrentMsw();
   assertKnownOptions(options, ['url']);
   const address = nodeAddress(url);
   let node = await openInProcessNode(options);
   const stop = (): Promise<void> => node.close();
   return {
-    handlers: [
-      http.all(address.pattern, async ({ request }) => abortableWith(request, await node.respond(await address.withoutPrefix(request)))),
-    ],
+    handlers: [http.all(address.pattern, async ({ request }) => chunked(await node.respond(await address.withoutPrefix(request))))],
     url: address.url,
     globalToken: node.globalToken,
     models: node.models,

@@ -3,6 +3,7 @@ import { standInNote } from '../components/providers/provider-types.js';
 import { logInTests } from '../support/log-in-tests.js';
 import type { DrillOptions } from '../uses/drill/plan.js';
 import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../uses/drill/report.js';
+import { assertCurrentVitest } from './vitest-version.js';
 
 const DRILL_TIMEOUT_MS = 3_600_000;
 
@@ -14,6 +15,7 @@ const DRILL_TIMEOUT_MS = 3_600_000;
  * ```
  */
 export async function drillTests(options: DrillOptions): Promise<void> {
+  assertCurrentVitest();
   // A drill needs the checker, which `testWithLab` does without.
   const [{ planDrill }, { runDrill }] = await Promise.all([import('../uses/drill/plan.js'), import('../uses/drill/run-drill.js')]);
   const plan = await planDrill(options);

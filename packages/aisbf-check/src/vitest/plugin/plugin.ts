@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Plugin } from 'vitest/config';
 import { packageFolder } from '../../model/package-info.js';
 import { vitePath } from '../vite-path.js';
+import { assertCurrentVitest } from '../vitest-version.js';
 import type { AisbfCheckOptions } from './options.js';
 
 /** Vite puts this before the absolute path of a file outside the root. A path of Windows begins with its drive, and gets a slash too. */
@@ -28,7 +29,7 @@ function testModule(file: string): string {
  * export default { plugins: [aisbfCheck({ allow: ['spends'] })] };
  */
 export function aisbfCheck<Own extends string = never>(options: AisbfCheckOptions<Own> = {}): Plugin[] {
-  // In Vitest 5, several projects may share one instance of a plugin.
+  // Several projects may share one instance of a plugin.
   const projects: { readonly root: string; readonly files: ReadonlySet<string> }[] = [];
   const isSpecFile = (id: string): boolean => projects.some(({ files }) => files.has(id));
   return [
@@ -37,6 +38,7 @@ export function aisbfCheck<Own extends string = never>(options: AisbfCheckOption
       enforce: 'pre',
       config: () => ({ test: { globalSetup: [builtFile('global-setup-entry.js')] } }),
       async configureVitest(context) {
+        assertCurrentVitest();
         // The import is lazy, because Vite also loads this configuration for a build or a dev server.
         const { setUpProject } = await import('./project.js');
         projects.push({ root: context.project.config.root, files: await setUpProject(context, options) });

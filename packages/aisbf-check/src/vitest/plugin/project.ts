@@ -23,7 +23,7 @@ import { shortenTestListing } from './test-listing.js';
 import { vitestCommand } from './vitest-command.js';
 import { listenForWorkers } from './worker-socket.js';
 
-/** `vitest list` of Vitest 5 only parses the source of test files, which shows no test of a spec file. */
+/** `vitest list` only parses the source of test files, which shows no test of a spec file. */
 function listByLoading(vitest: Vitest): void {
   const collect = vitest.collect.bind(vitest);
   vitest.collect = (filters, options) => collect(filters, { ...options, staticParse: false });
@@ -177,8 +177,6 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },
     async onTestRunEnd(modules, _errors, reason) {
-      // The tests of a cancelled run are skipped, which Vitest 3 takes for a success.
-      if (reason === 'interrupted') process.exitCode ||= 1;
       const ownModules = modules.filter(({ moduleId }) => specFiles.all.has(moduleId));
       const lines = [
         ...display.takeLastLines(),

@@ -24,7 +24,7 @@ export class SelectedFiles {
     const { shard, sequence } = context.vitest.config;
     if (shard === undefined) return;
     const ofOtherShards = this.#ofOtherShards;
-    // Vitest 5 splits the files before it announces them, and earlier versions afterwards. Only the sequencer sees both sides in all versions.
+    // Vitest announces only the files of this shard, so only the sequencer sees those of the others.
     sequence.sequencer = class extends sequence.sequencer {
       constructor(vitest: Vitest) {
         super(vitest);
@@ -51,7 +51,7 @@ export class SelectedFiles {
 
   current(): FileSelection {
     return {
-      files: this.#specFilesOf(difference(this.announced, this.#ofOtherShards)),
+      files: this.#specFilesOf(this.announced),
       filesOfOtherShards: this.#specFilesOf(this.#ofOtherShards),
     };
   }

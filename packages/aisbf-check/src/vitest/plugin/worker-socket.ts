@@ -12,7 +12,7 @@ export interface WorkerSocket {
 
 /**
  * Serves the requests of Vitest's workers on a local socket that only this user can open. Vitest has no channel between plugins and workers.
- * Vite's `transform` hook cannot deliver the test results either: Vitest 3 gives up on that hook after 60 s, and probing a cluster may take longer.
+ * Vite's `transform` hook is no substitute, because a worker also asks later, for each retry.
  */
 export async function listenForWorkers(handleRequest: (request: PluginRequest) => Promise<Reply>): Promise<WorkerSocket> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-'));
