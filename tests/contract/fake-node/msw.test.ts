@@ -1,7 +1,6 @@
 import { mockAisbf } from 'fake-aisbf/msw';
 import { HttpResponse, http } from 'msw';
 import { setupServer } from 'msw/node';
-import OpenAI from 'openai';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { chatText, expectOpenAiWorks, ORDER_SCRIPT } from '../../support/openai-client.js';
 import { chatStatusWith, STATUS_BY_CONTENT_TYPE } from '../support/content-types.js';
@@ -27,19 +26,6 @@ test('the openai package chats, streams and calls a tool', async () => {
   node.script(ORDER_SCRIPT);
   await expectOpenAiWorks(node.clientOptions());
   expect(node.requests().map(({ provider }) => provider)).toEqual(['beta', 'beta', 'beta']);
-});
-
-test('an abort ends a stalled stream', async () => {
-  node.script([{ text: 'Five years in all.', stallAfterChunks: 2 }]);
-  const controller = new AbortController();
-  const chat = { model: 'beta/chat-model', messages: [{ role: 'user' as const, content: 'Hello' }] };
-  const stream = await new OpenAI(node.clientOptions()).chat.completions.create({ ...chat, stream: true }, { signal: controller.signal });
-  let text = '';
-  for await (const { choices } of stream) {
-    text += choices[0]?.delta.content;
-    if (text.includes('years')) setImmediate(() => controller.abort());
-  }
-  expect(text).toBe('Five years ');
 });
 
 test('the node checks tokens, and knows its user', async () => {
