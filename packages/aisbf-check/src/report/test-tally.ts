@@ -13,10 +13,16 @@ export interface CaseGroup {
   readonly failed: TestCase[];
 }
 
+interface NamedGroup {
+  readonly name: string;
+  readonly group: CaseGroup;
+}
+
 interface TallyOptions {
   /** True counts all test cases of a built-in check as one test, as Vitest lists them. */
   readonly groupsChecks?: boolean;
   readonly onChange?: (() => void) | undefined;
+  readonly onSpecChange?: (name: string, group: CaseGroup) => void;
 }
 
 function addPlanned(groups: Map<string, CaseGroup>, name: string): CaseGroup {
@@ -31,7 +37,7 @@ export class TestTally {
   /** The key is the name of a spec or of a short form. */
   readonly specs = new Map<string, CaseGroup>();
   readonly #tests = new Map<string, CaseGroup>();
-  readonly #groupsOfOpenCase = new Map<CaseId, { readonly shown: CaseGroup; readonly spec: CaseGroup | undefined }>();
+  readonly #groupsOfOpenCase = new Map<CaseId, { readonly shown: CaseGroup; readonly spec: NamedGroup | undefined }>();
   readonly #known = new Set<CaseId>();
   readonly #endedTests = new Set<CaseGroup>();
   readonly #failedTests = new Set<CaseGroup>();
@@ -46,7 +52,9 @@ export class TestTally {
       const name = declaredSpecNameOf(cluster, test);
       const shown = addPlanned(this.#tests, this.options.groupsChecks && name === undefined ? test.check : id);
       this.#endedTests.delete(shown);
-      this.#groupsOfOpenCase.set(id, { shown, spec: name === undefined ? undefined : addPlanned(this.specs, name) });
+      const spec = name === undefined ? undefined : { name, group: addPlanned(this.specs, name) };
+      this.#groupsOfOpenCase.set(id, { shown, spec });
+      if (spec !== undefined) this.options.onSpecChange?.(spec.name, spec.group);
     }
     this.options.onChange?.();
   }
@@ -57,7 +65,7 @@ export class TestTally {
     const { shown, spec } = this.#groupsOfOpenCase.get(id) ?? {};
     if (shown === undefined) return;
     this.#groupsOfOpenCase.delete(id);
-    for (const group of spec === undefined ? [shown] : [shown, spec]) {
+    for (const group of spec === undefined ? [shown] : [shown, spec.group]) {
       group.ended += 1;
       if (status === 'pass') group.passed += 1;
       if (status === 'fail') group.failed.push(test);
@@ -65,6 +73,7 @@ export class TestTally {
     if (shown.ended === shown.planned) this.#endedTests.add(shown);
     // The diagnosis withdraws some failures of built-in checks, so those show only as findings.
     if (status === 'fail' && spec !== undefined) this.#failedTests.add(shown);
+    if (spec !== undefined) this.options.onSpecChange?.(spec.name, spec.group);
     this.options.onChange?.();
   }
 

@@ -108,8 +108,10 @@ export interface RunSummary {
 /** The runner sends these messages while its run goes. */
 export type RunUpdate =
   | { readonly kind: 'count' | 'announcement' | 'cost'; readonly text: string }
-  /** The lines to print if the run is interrupted now. */
-  | { readonly kind: 'results'; readonly lines: readonly string[] };
+  /** What to print if the run is interrupted now. Only specs that have changed are listed, and one without a result has no line. */
+  | { readonly kind: 'results'; readonly heading: string; readonly changed: readonly { readonly name: string; readonly line?: string }[] }
+  /** From now on, Vitest shows the results. */
+  | { readonly kind: 'complete' };
 
 export type RunnerMessage = Reply | { readonly type: 'update'; readonly update: RunUpdate } | ({ readonly type: 'callback' } & Callback);
 

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { aFinding, viewOf } from '../../../testing/report/a-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
+import type { RunUpdate } from './protocol.js';
 import { RunDisplay } from './run-display.js';
 import { RunUpdates } from './run-updates.js';
 
@@ -13,7 +14,12 @@ function aRun(reporters: readonly unknown[] = [], isSilent = false) {
   const printed: string[] = [];
   const display = new RunDisplay('run', (text) => printed.push(text), isSilent);
   display.joinLiveSummaries(reporters);
-  const updates = new RunUpdates((update) => display.update(update), new AbortController().signal);
+  const sentSpecs: string[] = [];
+  const send = (update: RunUpdate): void => {
+    if (update.kind === 'results') sentSpecs.push(...update.changed.map(({ name }) => name));
+    display.update(update);
+  };
+  const updates = new RunUpdates(send, new AbortController().signal);
   const { started } = viewOf([]).record;
   updates.event(started);
   updates.tally.planned(
@@ -28,7 +34,7 @@ function aRun(reporters: readonly unknown[] = [], isSilent = false) {
     vi.advanceTimersByTime(ms);
     return printed.splice(0);
   };
-  return { display, updates, printedAfter };
+  return { display, updates, printedAfter, sentSpecs };
 }
 
 test('a log gets nothing for 2 s, and then a count every 10 s', () => {
@@ -47,6 +53,47 @@ test('a terminal has the count in its live summary, until the run ends', () => {
   expect(summary.createSummary()).toContain('run: 1 of 3 tests ended, 1 failed');
   updates.complete([]);
   expect([display.takeLastLines(), summary.createSummary()]).toEqual([[], ['Tests']]);
+});
+
+const specOnN1 = (part: string): TestCase => ({ check: 'specs', part, node: 'n1' });
+
+function aRunOfFourSpecs() {
+  const run = aRun();
+  run.updates.tally.planned(viewOf([]).record.started.cluster, ['b', 'c', 'd'].map(specOnN1));
+  run.printedAfter(1);
+  run.sentSpecs.length = 0;
+  return run;
+}
+
+test('a result sends only the line of its own spec', () => {
+  const { updates, printedAfter, sentSpecs } = aRunOfFourSpecs();
+  updates.tally.ended(specOnN1('c'), 'pass');
+  printedAfter(1);
+  updates.tally.ended({ check: 'tls', node: 'n1' }, 'pass');
+  printedAfter(1);
+  expect(sentSpecs).toEqual(['c']);
+});
+
+test('an interrupted run prints the newest line of each spec that has a result, in the order of the plan', () => {
+  const { display, updates, printedAfter } = aRunOfFourSpecs();
+  const steps = [
+    () => updates.tally.ended(specOnN1('d'), 'pass'),
+    () => updates.tally.ended(specOnN1('b'), 'pass'),
+    () => updates.tally.planned(viewOf([]).record.started.cluster, [{ ...specOnN1('d'), node: 'n2' }]),
+    () => updates.tally.ended({ check: 'tls', node: 'n1' }, 'pass'),
+    () => updates.tally.ended({ check: 'tls', node: 'n2' }, 'pass'),
+  ];
+  for (const step of steps) {
+    step();
+    printedAfter(1);
+  }
+  expect(display.takeLastLines()).toEqual([
+    'Interrupted: 4 of 7 tests ended, 1 failed.',
+    '  ✗ a: 1 of 2 tests failed',
+    '  ✓ b: 1 of 1 test passed',
+    '    d: 1 of 2 tests passed',
+  ]);
+  expect(display.takeLastLines()).toEqual([]);
 });
 
 const N2: Suspect = { factor: 'node', level: 'n2' };

@@ -14,7 +14,9 @@ export class RunDisplay {
   #summaries: readonly LiveSummary[] = [];
   #count: string | undefined;
   #cost: string | undefined;
-  #results: readonly string[] = [];
+  #heading = '';
+  /** The specs stay in the order of the plan, in which they first arrive. */
+  readonly #lineBySpec = new Map<string, string | undefined>();
   #logTimer: NodeJS.Timeout | undefined;
 
   /** @param label tells the runs of several projects apart */
@@ -34,7 +36,10 @@ export class RunDisplay {
   }
 
   update(update: RunUpdate): void {
-    if (update.kind === 'results') this.#results = update.lines;
+    if (update.kind === 'results') {
+      this.#heading = update.heading;
+      for (const { name, line } of update.changed) this.#lineBySpec.set(name, line);
+    } else if (update.kind === 'complete') this.#lineBySpec.clear();
     else if (this.isSilent) return;
     else if (update.kind === 'announcement') this.print(update.text);
     else if (update.kind === 'cost') this.#cost = `${this.label}: ${update.text}`;
@@ -49,9 +54,10 @@ export class RunDisplay {
 
   /** Returns the results that an interruption has kept from Vitest, and the cost. */
   takeLastLines(): readonly string[] {
-    const lines = [...this.#results, ...(this.#cost === undefined ? [] : [this.#cost])];
+    const results = [...this.#lineBySpec.values()].filter((line) => line !== undefined);
+    const lines = [...(results.length === 0 ? [] : [this.#heading, ...results]), ...(this.#cost === undefined ? [] : [this.#cost])];
     this.endCount();
-    this.#results = [];
+    this.#lineBySpec.clear();
     this.#cost = undefined;
     return lines;
   }

@@ -14,10 +14,10 @@ import type { RunUpdate } from './protocol.js';
 /** A shorter run shows no progress. */
 const QUIET_MS = 2000;
 
-function resultLines(name: string, { planned, passed, failed }: CaseGroup): readonly string[] {
+function resultLine(name: string, { planned, passed, failed }: CaseGroup): string | undefined {
   const ofAll = `of ${plural(planned, 'test')}`;
-  if (failed.length > 0) return [`  ${MARKS.fail} ${oneLine(name)}: ${failed.length} ${ofAll} failed`];
-  return passed === 0 ? [] : [`  ${passed === planned ? MARKS.pass : ' '} ${oneLine(name)}: ${passed} ${ofAll} passed`];
+  if (failed.length > 0) return `  ${MARKS.fail} ${oneLine(name)}: ${failed.length} ${ofAll} failed`;
+  return passed === 0 ? undefined : `  ${passed === planned ? MARKS.pass : ' '} ${oneLine(name)}: ${passed} ${ofAll} passed`;
 }
 
 /** A test in progress is known by these fields. A suspect of another kind, such as a store or a provider, may be behind any test. */
@@ -35,8 +35,13 @@ function mayExplain({ severity, culprits }: Finding, test: TestCase): boolean {
 
 /** Follows a run in the runner process, and tells the plugin what to show. Dispose it when the run has ended. */
 export class RunUpdates implements Disposable {
-  readonly tally = new TestTally({ groupsChecks: true, onChange: () => this.#schedule() });
+  readonly tally = new TestTally({
+    groupsChecks: true,
+    onChange: () => this.#schedule(),
+    onSpecChange: (name, group) => this.#changedSpecs.set(name, group),
+  });
   readonly progress = createProgress({ write: (line) => this.#announce(line.trimEnd()) });
+  readonly #changedSpecs = new Map<string, CaseGroup>();
   readonly #announcedSpecs = new Set<string>();
   readonly #announcements: string[] = [];
   #paceWait: string | undefined;
@@ -64,11 +69,10 @@ export class RunUpdates implements Disposable {
     this.#schedule();
   };
 
-  /** From now on, Vitest shows the results. */
   complete(findings: readonly Finding[]): void {
     this.progress.revise(findings);
     this.#flush();
-    this.send({ kind: 'results', lines: [] });
+    this.send({ kind: 'complete' });
   }
 
   [Symbol.dispose](): void {
@@ -85,13 +89,21 @@ export class RunUpdates implements Disposable {
     this.#scheduled ??= setImmediate(() => this.#flush());
   }
 
+  #sendResults(count: string): void {
+    const changed = [...this.#changedSpecs].map(([name, group]) => {
+      const line = resultLine(name, group);
+      return line === undefined ? { name } : { name, line: terminalText(line) };
+    });
+    this.#changedSpecs.clear();
+    this.send({ kind: 'results', heading: terminalText(`Interrupted: ${count}.`), changed });
+  }
+
   #flush(): void {
     clearImmediate(this.#scheduled);
     this.#scheduled = undefined;
     if (this.cancellation.aborted) return;
     const { specs, text: count = 'waiting for the first responses' } = this.tally;
-    const results = [...specs].flatMap(([name, group]) => resultLines(name, group));
-    if (results.length > 0) this.send({ kind: 'results', lines: [`Interrupted: ${count}.`, ...results].map(terminalText) });
+    this.#sendResults(count);
     if (this.#isQuiet) return;
     this.send({ kind: 'count', text: this.#paceWait === undefined ? count : `${count} · ${this.#paceWait}` });
     for (const [name, { failed }] of specs) {
