@@ -44,6 +44,7 @@ const originals = [
 const script = [
   SPLIT_REPLY,
   { when: { contains: 'both orders' }, toolCalls: [{ name: 'get_order' }, { name: 'get_order' }] },
+  { when: { contains: 'Has order 4711 shipped', turn: 2 }, text: 'It has shipped.' },
   { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
   { when: { contains: 'return an order' }, text: 'Within 30 days.' },
   { when: { contains: 'status as JSON' }, json: { status: 'shipped' } },

@@ -35,6 +35,13 @@ function changedBody(body: string, expected: Expected): string {
       return withCalls(body, (calls) => [...calls, callOf(expected)]);
     case 'noOtherToolCall':
       return withCalls(body, (calls) => [...calls, callOf({ name: expected.names[0] ?? '' })]);
+    case 'answerableCalls': {
+      // The next turn has no result for the added call. A reply of only text has no list of calls yet.
+      const completion = JSON.parse(body);
+      const { message } = completion.choices[0];
+      message.tool_calls = [...(message.tool_calls ?? []), callOf({ name: 'unknown_tool' })];
+      return JSON.stringify(completion);
+    }
     case 'toolCall':
       if (expected.besides !== undefined) return withCalls(body, (calls) => calls.slice(1));
       return body.replaceAll(String(Object.values(expected.arguments ?? {})[0]?.equals ?? expected.name), '$&0');
@@ -45,7 +52,7 @@ function changedBody(body: string, expected: Expected): string {
     case 'sameOnAllNodes':
       return body.replace(/"id": ?"/, '$&x');
     case 'json': {
-      const value = expected.matcher.equals ?? expected.matcher.contains;
+      const value = expected.matcher.equals ?? expected.matcher.contains ?? expected.matcher.oneOf?.[0];
       // A number is the length of a list of numbers, which gets one more.
       return typeof value === 'string' ? body.replaceAll(`"${value.split('{{')[0]}`, '"x') : body.replace(/\[(?=-?\d)/, '[0,');
     }
