@@ -110,5 +110,50 @@ test('a reset does not restart a node whose files name an unusable port of Redis
   expect(start).not.toHaveBeenCalled();
 });
 
+test.for([false, true])('a reset restarts only the node that is still at work on a chat (stream: %s)', async (stream) => {
+  await lab.reset();
+  await lab.upstreams.behave('beta', { kind: 'status', status: 500 });
+  const busy = lab.node('aisbf-1');
+  // The node looks into Redis before it calls the provider.
+  busy.wires.redis.delay(60_000);
+  const underWay = Promise.allSettled([ask(lab.clientOptions('ops', { on: busy.id }), 'beta/chat-model', stream)]);
+  await expect.poll(() => busy.wires.client.openPosts.count, { timeout: 30_000 }).toBe(1);
+  const stopBusy = busy.stop;
+  using stop = vi.spyOn(busy, 'stop').mockImplementation(() => stopBusy().then(() => busy.wires.redis.revert()));
+  using otherStop = vi.spyOn(lab.node('aisbf-2'), 'stop');
+  await lab.reset();
+  await underWay;
+  expect(stop).toHaveBeenCalled();
+  expect(otherStop).not.toHaveBeenCalled();
+});
+
+test('after a failure, a reset makes an autoselect choose again', async () => {
+  const model = `autoselect/${Object.keys(lab.node('aisbf-1').setup.current().autoselects)[0]}`;
+  async function callsOfOneChat(): Promise<number> {
+    await chatText(lab.clientOptions('ops', { on: 'aisbf-1' }), model);
+    return (await Promise.all(lab.spec.providers.map(({ id }) => lab.upstreams.requests(id)))).flat().filter(({ body }) => body).length;
+  }
+  await lab.reset();
+  const calls = await callsOfOneChat();
+  await lab.upstreams.behave('beta', { kind: 'status', status: 500 });
+  await lab.reset();
+  expect(calls).toBeGreaterThan(1);
+  expect(await callsOfOneChat()).toBe(calls);
+});
+
+test("a reset ends the cooldown of a user's own provider without a restart", async () => {
+  const { id: user, own } = lab.spec.identities.find((identity) => identity.own !== undefined) ?? expect.unreachable();
+  const { id, model } = own ?? expect.unreachable();
+  const chat = () => chatText(lab.clientOptions(user, { on: 'aisbf-1' }), `user-provider/${id}/${model}`);
+  await lab.reset();
+  await lab.upstreams.behave(id, { kind: 'status', status: 429 });
+  await expect(chat()).rejects.toThrow();
+  expect(await lab.upstreams.requests(id)).not.toEqual([]);
+  using start = vi.spyOn(lab.node('aisbf-1'), 'start');
+  await lab.reset();
+  expect(await chat()).toContain(`hello from ${id}`);
+  expect(start).not.toHaveBeenCalled();
+});
+
 resetIsolatesTests(() => lab);
 endCooldownTests(() => lab);

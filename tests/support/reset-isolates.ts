@@ -84,6 +84,41 @@ export function resetIsolatesTests(getLab: () => Lab): void {
     },
   );
 
+  async function failBeta(): Promise<void> {
+    await getLab().upstreams.behave('beta', { kind: 'status', status: 500 });
+    for (let call = 0; call < 2; call += 1) await chat('aisbf-1');
+    expect([await chat('aisbf-1'), await chat('aisbf-2')]).toEqual([503, 503]);
+  }
+
+  test('a reset ends a cooldown without a restart, also on a frozen node', async () => {
+    const lab = getLab();
+    await failBeta();
+    await lab.node('aisbf-2').freeze();
+    using firstStart = vi.spyOn(lab.node('aisbf-1'), 'start');
+    using secondStart = vi.spyOn(lab.node('aisbf-2'), 'start');
+    await lab.reset();
+    expect([await chat('aisbf-1'), await chat('aisbf-2')]).toEqual([200, 200]);
+    expect(firstStart).not.toHaveBeenCalled();
+    expect(secondStart).not.toHaveBeenCalled();
+  });
+
+  test('a reset ends a chat that waits at a frozen node, although its client has left', async () => {
+    const lab = getLab();
+    const node = lab.node('aisbf-2');
+    const { baseURL, apiKey } = lab.clientOptions('ops', { on: node.id });
+    await node.freeze();
+    const client = new AbortController();
+    const body = JSON.stringify({ model: 'beta/chat-model', messages: [{ role: 'user', content: randomUUID() }] });
+    const headers = { authorization: `Bearer ${apiKey}`, 'content-type': 'application/json' };
+    const sent = fetch(`${baseURL}/chat/completions`, { method: 'POST', headers, body, signal: client.signal });
+    await expect.poll(() => node.wires.client.openPosts.count, { timeout: 30_000 }).toBe(1);
+    client.abort();
+    await expect(sent).rejects.toThrow('aborted');
+    await lab.reset();
+    expect(await chat(node.id)).toBe(200);
+    expect((await lab.upstreams.requests('beta')).filter(({ model }) => model === 'chat-model')).toHaveLength(1);
+  });
+
   test('a reset clears the count of failures, also if no fault was injected', async () => {
     await failOnce('aisbf-2');
     await failOnce('aisbf-2');
