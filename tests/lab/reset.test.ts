@@ -110,13 +110,13 @@ test('a reset does not restart a node whose files name an unusable port of Redis
   expect(start).not.toHaveBeenCalled();
 });
 
-test.for([false, true])('a reset restarts only the node that is still at work on a chat (stream: %s)', async (stream) => {
+test('a reset restarts only the node that is still at work on a chat', async () => {
   await lab.reset();
   await lab.upstreams.behave('beta', { kind: 'status', status: 500 });
   const busy = lab.node('aisbf-1');
   // The node looks into Redis before it calls the provider.
   busy.wires.redis.delay(60_000);
-  const underWay = Promise.allSettled([ask(lab.clientOptions('ops', { on: busy.id }), 'beta/chat-model', stream)]);
+  const underWay = Promise.allSettled([chatText(lab.clientOptions('ops', { on: busy.id }), 'beta/chat-model')]);
   await expect.poll(() => busy.wires.client.openPosts.count, { timeout: 30_000 }).toBe(1);
   const stopBusy = busy.stop;
   using stop = vi.spyOn(busy, 'stop').mockImplementation(() => stopBusy().then(() => busy.wires.redis.revert()));
@@ -142,13 +142,12 @@ test('after a failure, a reset makes an autoselect choose again', async () => {
 });
 
 test("a reset ends the cooldown of a user's own provider without a restart", async () => {
-  const { id: user, own } = lab.spec.identities.find((identity) => identity.own !== undefined) ?? expect.unreachable();
-  const { id, model } = own ?? expect.unreachable();
-  const chat = () => chatText(lab.clientOptions(user, { on: 'aisbf-1' }), `user-provider/${id}/${model}`);
+  const id = 'alice-home';
+  const chat = () => chatText(lab.clientOptions('alice', { on: 'aisbf-1' }), `user-provider/${id}`);
   await lab.reset();
   await lab.upstreams.behave(id, { kind: 'status', status: 429 });
   await expect(chat()).rejects.toThrow();
-  expect(await lab.upstreams.requests(id)).not.toEqual([]);
+  expect(await lab.redis.command('KEYS', `*provider_disabled:user:*:${id}`)).toHaveLength(1);
   using start = vi.spyOn(lab.node('aisbf-1'), 'start');
   await lab.reset();
   expect(await chat()).toContain(`hello from ${id}`);

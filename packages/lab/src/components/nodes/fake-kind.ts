@@ -4,6 +4,7 @@ import { fakeAisbfScriptPath } from '../../processes/package-files.js';
 import { packageMounts } from '../../processes/package-mounts.js';
 import { send } from '../../support/send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
+import { compileCacheEnv } from './released/cache-folder.js';
 
 interface FakeKindOptions {
   readonly repair: boolean;
@@ -43,6 +44,7 @@ export function fakeNodeKind(options: FakeKindOptions = { repair: false }): Node
           HTTP_PROXY: node.proxy,
           http_proxy: node.proxy,
           WEB_CONCURRENCY: node.workers?.toString(),
+          ...compileCacheEnv(),
         },
         watchdog: node.watchdog,
         ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 2000 })).status === 200,

@@ -48,7 +48,7 @@ function withTlsUrls(clusterFile: ClusterDocument, tlsProxies: readonly NodeTlsP
  * which may be negative.
  */
 export async function putBehindTls(lab: Lab, target: string, daysLeft: number): Promise<readonly NodeTlsProxy[]> {
-  const authority = createCertificateAuthority();
+  const authority = await createCertificateAuthority();
   const ca = join(labTempDir(lab), `authority-${target}.pem`);
   await writeFile(ca, authority.cert);
   const tlsProxies = await Promise.all(

@@ -1,6 +1,6 @@
 /** Runs the loader of an installed release, with `docker/aisbf/load_config.py`. */
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { execaSync } from 'execa';
 import { z } from 'zod';
 import type { Installation } from '../../components/nodes/released/installation.js';
 import { pathInDockerFolder } from '../../processes/package-files.js';
@@ -15,7 +15,7 @@ const rejectionSchema = z.object({ file: z.enum(FILE_NAMES), message: z.string()
 function runLoader({ release, python, folder }: Installation, action: 'judge' | 'schema', input = ''): string {
   const words = ['-I', '-B', pathInDockerFolder('aisbf', 'load_config.py'), join(folder, 'aisbf', 'config.py'), action];
   try {
-    return execaSync(python, words, { input, timeout: TIMEOUT_MS }).stdout;
+    return execFileSync(python, words, { input, stdio: 'pipe', encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY, timeout: TIMEOUT_MS });
   } catch (cause) {
     const message = `Failed to run the loader of AISBF ${release}: its Python ended with an error. Please install the release again.`;
     throw new LabNotStarted(message, { cause });

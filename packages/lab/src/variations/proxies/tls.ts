@@ -10,7 +10,7 @@ const labFolderOf = ({ lab }: VariationContext): string => lab.internals.warden.
 export const caCertificatePath = (context: VariationContext): string => join(labFolderOf(context), 'company-authority.pem');
 
 export async function nginxWithTls(context: VariationContext): Promise<ProxyConfig> {
-  const authority = createCertificateAuthority();
+  const authority = await createCertificateAuthority();
   const { cert, key } = authority.issue('aisbf', context.chosenValue('daysLeft'));
   const file = join(labFolderOf(context), 'company-server.pem');
   await writeFile(caCertificatePath(context), authority.cert);
