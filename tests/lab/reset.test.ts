@@ -127,6 +127,19 @@ test('a reset restarts only the node that is still at work on a chat', async () 
   expect(otherStop).not.toHaveBeenCalled();
 });
 
+test("a reset ends the cooldown of a user's own provider without a restart", async () => {
+  const id = 'alice-home';
+  const chat = () => chatText(lab.clientOptions('alice', { on: 'aisbf-1' }), `user-provider/${id}`);
+  await lab.reset();
+  await lab.upstreams.behave(id, { kind: 'status', status: 429 });
+  await expect(chat()).rejects.toThrow();
+  expect(await lab.redis.command('KEYS', `*provider_disabled:user:*:${id}`)).toHaveLength(1);
+  using start = vi.spyOn(lab.node('aisbf-1'), 'start');
+  await lab.reset();
+  expect(await chat()).toContain(`hello from ${id}`);
+  expect(start).not.toHaveBeenCalled();
+});
+
 test('after a failure, a reset makes an autoselect choose again', async () => {
   const model = `autoselect/${Object.keys(lab.node('aisbf-1').setup.current().autoselects)[0]}`;
   async function callsOfOneChat(): Promise<number> {
@@ -139,19 +152,6 @@ test('after a failure, a reset makes an autoselect choose again', async () => {
   await lab.reset();
   expect(calls).toBeGreaterThan(1);
   expect(await callsOfOneChat()).toBe(calls);
-});
-
-test("a reset ends the cooldown of a user's own provider without a restart", async () => {
-  const id = 'alice-home';
-  const chat = () => chatText(lab.clientOptions('alice', { on: 'aisbf-1' }), `user-provider/${id}`);
-  await lab.reset();
-  await lab.upstreams.behave(id, { kind: 'status', status: 429 });
-  await expect(chat()).rejects.toThrow();
-  expect(await lab.redis.command('KEYS', `*provider_disabled:user:*:${id}`)).toHaveLength(1);
-  using start = vi.spyOn(lab.node('aisbf-1'), 'start');
-  await lab.reset();
-  expect(await chat()).toContain(`hello from ${id}`);
-  expect(start).not.toHaveBeenCalled();
 });
 
 resetIsolatesTests(() => lab);

@@ -15,7 +15,13 @@ const rejectionSchema = z.object({ file: z.enum(FILE_NAMES), message: z.string()
 function runLoader({ release, python, folder }: Installation, action: 'judge' | 'schema', input = ''): string {
   const words = ['-I', '-B', pathInDockerFolder('aisbf', 'load_config.py'), join(folder, 'aisbf', 'config.py'), action];
   try {
-    return execFileSync(python, words, { input, stdio: 'pipe', encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY, timeout: TIMEOUT_MS });
+    return execFileSync(python, words, {
+      input,
+      stdio: 'pipe',
+      encoding: 'utf8',
+      maxBuffer: Number.POSITIVE_INFINITY,
+      timeout: TIMEOUT_MS,
+    });
   } catch (cause) {
     const message = `Failed to run the loader of AISBF ${release}: its Python ended with an error. Please install the release again.`;
     throw new LabNotStarted(message, { cause });
