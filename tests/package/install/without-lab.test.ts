@@ -150,9 +150,9 @@ test('msw serves the fake node without a port', async () => {
     'client.js',
     `import { mockAisbf } from 'aisbf-check/fake/msw';
 import { setupServer } from 'msw/node';
-const node = await mockAisbf({ url: 'http://127.0.0.1:9' });
+const node = await mockAisbf({ url: 'http://127.0.0.1:9009' });
 setupServer(...node.handlers).listen({ onUnhandledFrame: 'error' });
-const response = await fetch('http://127.0.0.1:9/api/v1/chat/completions', {
+const response = await fetch('http://127.0.0.1:9009/api/v1/chat/completions', {
   method: 'POST',
   headers: { Authorization: 'Bearer ' + node.globalToken, 'Content-Type': 'application/json' },
   body: JSON.stringify({ model: 'rotation/chat', messages: [{ role: 'user', content: 'Hello' }] }),
