@@ -3,12 +3,12 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sum } from 'es-toolkit';
 import { hasFallenBack } from '../components/nodes/fallback.js';
-import { forgetInDashboard } from '../components/nodes/forget-failures.js';
 import { deleteProviderLocks, hasProviderLock } from '../components/nodes/provider-locks.js';
 import { deleteRedisKeys } from '../faults/helpers/delete-redis-keys.js';
 import type { Lab } from '../model/lab.js';
 import type { LabNode } from '../model/lab-parts.js';
 import { PROVIDER_LIMITS } from '../team-files/aisbf-config/ignored-keys.js';
+import { forgetInDashboard } from './forget-failures.js';
 
 /** These lines of its log show that a node has counted a failure, or has locked a provider. Some failures never reach a provider. */
 const FAILURE_LINES = ['PROVIDER FAILURE RECORDED', 'ALERT provider_needs_reauth'];

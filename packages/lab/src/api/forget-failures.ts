@@ -1,12 +1,12 @@
 /** A node counts a provider's failures in memory. Its dashboard clears them in a fraction of the time of a restart. */
 
-import { nodeUrls } from '../../faults/helpers/lab-access.js';
-import { DASHBOARD_ACCOUNT } from '../../generated-files/build-setup.js';
-import type { Lab } from '../../model/lab.js';
-import type { LabNode } from '../../model/lab-parts.js';
-import { send } from '../../support/send.js';
-import { logInWith } from './dashboard.js';
-import { deleteProviderLocks, hasProviderLock } from './provider-locks.js';
+import { logInWith } from '../components/nodes/dashboard.js';
+import { deleteProviderLocks, hasProviderLock } from '../components/nodes/provider-locks.js';
+import { nodeUrls } from '../faults/helpers/lab-access.js';
+import { DASHBOARD_ACCOUNT } from '../generated-files/build-setup.js';
+import type { Lab } from '../model/lab.js';
+import type { LabNode } from '../model/lab-parts.js';
+import { send } from '../support/send.js';
 
 const cookies = new WeakMap<LabNode, string>();
 
