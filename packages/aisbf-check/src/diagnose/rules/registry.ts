@@ -17,7 +17,6 @@ import { providerDisabled } from './provider-disabled.js';
 import { providerIntermittent } from './provider-intermittent.js';
 import { providerLocked } from './provider-locked.js';
 import { providerUnavailable } from './provider-unavailable.js';
-import { queuedRequests } from './queued-requests.js';
 import { releaseDefects } from './release-defects.js';
 import { releaseTooOld } from './release-too-old.js';
 import { rotationMembers } from './rotation-members.js';
@@ -32,7 +31,6 @@ export const allRules: readonly Rule[] = [
   providerLocked,
   unmetExpectations,
   releaseDefects,
-  queuedRequests,
   ...definitionRules,
   certificates,
   unreachable,

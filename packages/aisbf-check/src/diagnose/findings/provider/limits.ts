@@ -12,16 +12,6 @@ export const providerSlow = {
   symptom: null,
   fix: 'route-policy',
   firstCheck: "Time one direct request to the provider's endpoint; give its rotations a faster first member.",
-  variants: {
-    'blocks-nodes': {
-      title: {
-        one: 'Provider {suspect} is slow, and nodes block while they wait for it',
-        several: 'Nodes block while they wait for {suspects}',
-      },
-      firstCheck:
-        'Give the routes that use {suspects} a faster member, or let applications stream. A node serves no other request during a plain chat with such a provider.',
-    },
-  },
 } as const satisfies FindingDefinition;
 
 export const providerTooExpensive = {
