@@ -161,6 +161,15 @@ describe('a denied control chat', () => {
     expect(result).toMatchObject({ exitCode: 0, said: ['warning main'], locked: [], text: NO_HARM });
   });
 
+  test('of every model is a warning for routes alone, for members that take turns, and for a stream, which has no result', async () => {
+    await failing({ provider: 'main' }, 401);
+    const warned = { said: ['warning main'], locked: [] };
+    expect(await gate({ routes })).toMatchObject({ ...warned, exitCode: 0 });
+    expect(await gate({ specs: [spec('even', 'hi')] })).toMatchObject({ ...warned, exitCode: 0 });
+    const streamed = spec('support', '', { chat: { ...chat('support', 'hi'), stream: true } });
+    expect(await gate({ specs: [streamed] })).toMatchObject({ ...warned, exitCode: 2 });
+  });
+
   test('of every model fails a spec that the spare fails, and a route without a spare', async () => {
     await lab.upstreams.script([...['main', 'solo'].map((id) => ({ when: { provider: id }, status: 401 })), { text: 'No comment' }]);
     const wrong = await gate({ specs: [spec('support', 'hi', { expect: { content: { contains: 'hello' } } })] });
@@ -239,10 +248,24 @@ describe('over plain HTTP, where any member may be disabled', () => {
     expect(result).toMatchObject({ locked: [expect.any(String)], text: expect.stringContaining('this run may have locked main') });
   });
 
-  test.for([{ provider: 'main' }, { provider: 'main', model: 'small' }])('no member gets a spec if %j is denied', async (when) => {
-    await failing(when, 401);
+  test('a disabled member with a rejected key changes nothing', async () => {
+    await failing({ provider: 'solo' }, 401);
+    const twoRoutes = { name: 'two routes', as: 'bot', steps: [{ chat: chat('support', 'hi') }, { chat: chat('hidden', 'hi') }] };
+    expect(await gateByName([spec('hidden', 'secret'), twoRoutes])).toMatchObject({ exitCode: 0, said: [], locked: [] });
+    expect(JSON.stringify(await lab.upstreams.requests('solo'))).not.toContain('secret');
+  });
+
+  test('a first choice with a rejected key is told from that by one chat, which locks it on one node', async () => {
+    await failing({ provider: 'main' }, 401);
+    const result = await gateByName([spec('support', 'hi')]);
+    expect(result).toMatchObject({ exitCode: 0, locked: [expect.any(String)], text: expect.stringContaining('may have locked main') });
+    expect(result.said).toContain('warning main');
+  });
+
+  test('no member gets a spec if only one model is denied', async () => {
+    await failing({ provider: 'main', model: 'small' }, 401);
     const result = await gateByName([spec('small', 'secret')]);
-    expect(result).toMatchObject({ exitCode: 2, locked: [] });
+    expect(result).toMatchObject({ exitCode: 2, locked: [], text: expect.stringContaining('only over HTTPS') });
     expect(JSON.stringify(await Promise.all(['main', 'spare'].map((id) => lab.upstreams.requests(id))))).not.toContain('secret');
   });
 });

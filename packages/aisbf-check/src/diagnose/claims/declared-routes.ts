@@ -1,4 +1,5 @@
-import { partition, uniq } from 'es-toolkit';
+import { difference, partition, uniq } from 'es-toolkit';
+import { isDenial } from '../../contracts/failure-counts.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
 import {
@@ -15,6 +16,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { specOf } from '../../specs/spec-of.js';
+import { chatsOf } from '../facts/chats.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
@@ -46,6 +48,20 @@ export function wasSpared(view: RunView, judged: JudgedCase): boolean {
   return isSkippedForProvider(judged) && observationsOf(judged, view.responses).some(isRouteCall) && passedOnOtherTarget(view, judged);
 }
 
+/** Returns a fact for each spare that has got tests in place of a route, which would have locked a provider. */
+function standInFacts(view: RunView, suspects: readonly string[]): readonly string[] {
+  if (!chatsOf(view).some(({ http, reading }) => isDenial(http?.status) && reading.meaning.reachedProvider)) return [];
+  const tests = view.cases.filter((judged) => mustHaveResult(view, judged) && providersOf(judged).some((id) => suspects.includes(id)));
+  const spares = tests.flatMap((judged) => {
+    const probes = isPassedCase(judged) || wasSpared(view, judged) ? observationsOf(judged, view.responses) : [];
+    const completed = probes.filter(
+      ({ question, outcome }) => question.effect === 'spends' && interpretResponse(question, outcome).meaning.code === 'completed',
+    );
+    return completed.some(isRouteCall) ? [] : completed.flatMap(({ question }) => question.factors.provider ?? []);
+  });
+  return difference(uniq(spares), suspects).map((spare) => `${spare} passed the tests directly, in place of the route`);
+}
+
 /** A broken member of a route that works on its spare fails no test. Its claim is reported all the same, as a warning. */
 export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
   if (!casesWithIds(view, claim.explains).every((judged) => wasSpared(view, judged))) return claim;
@@ -57,11 +73,12 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
     const server = servedBy === undefined ? `can still use ${joinAllNames(spares)}` : `used ${servedBy}`;
     return { route: question.chat?.declared?.route ?? '', server };
   });
-  if (served.length === 0) return claim;
+  const ofStandIns = standInFacts(view, suspects);
+  if (served.length + ofStandIns.length === 0) return claim;
   const servedFacts = [...mapByKnownKey(served, ({ server }) => server)].map(
     ([server, calls]) => `${joinNamesShort(uniq(calls.map(({ route }) => route)))} responded, and ${server}`,
   );
-  const facts = [...claim.finding.facts, ...servedFacts];
+  const facts = [...claim.finding.facts, ...servedFacts, ...ofStandIns];
   return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning', facts } };
 }
 

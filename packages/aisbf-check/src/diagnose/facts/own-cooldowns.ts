@@ -7,6 +7,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { passedOverMembers } from './chat-members.js';
 import { chatsOf, isProviderError, nodeOfChat, reachableProvidersOf } from './chats.js';
+import { nodeListings } from './node-listings.js';
 import { isCompleted } from './provider-calls.js';
 import { neverCompletes } from './responding-providers.js';
 
@@ -124,6 +125,8 @@ function mayBeFailoverFrom(provider: string, chat: Exchange): boolean {
 /** True if the provider completes no chat, and the rotation prefers it to each other provider that may have served this chat. */
 function isCertainFailoverFrom(view: RunView, provider: string, chat: Exchange): boolean {
   if (!mayBeFailoverFrom(provider, chat) || !neverCompletes(view, provider)) return false;
+  // The provider may be disabled in that rotation.
+  if (nodeListings(view).some(({ hasUnreadSwitches }) => hasUnreadSwitches)) return false;
   const mayHaveServedChat = (member: Member): boolean => member.provider !== provider;
   return passedOverMembers(view, chat, mayHaveServedChat).some((member) => member.provider === provider);
 }
