@@ -1,14 +1,18 @@
 import { memoize, uniqBy } from 'es-toolkit';
+import { z } from 'zod';
+import type { Member } from '../../contracts/contract.js';
+import { rotationPath } from '../../contracts/empty-routes.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { reportedModelOf } from '../../engine/chat/responders.js';
 import { acceptsSpare, listedRouteOf, type Service, serviceOf, type TestService, testOfRouteChat } from '../../engine/chat/service.js';
-import { mapByKnownKey } from '../../judge/result-queries.js';
+import { mapByKnownKey, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { specOf } from '../../specs/spec-of.js';
 import { rotationsOfChat } from './chat-members.js';
 import { chatsOf, isStream, modelOfChat, nodeOfChat } from './chats.js';
+import { jsonFrom } from './node-listings.js';
 import { isCooldownRefusalOf, ownCooldownsOf } from './own-cooldowns.js';
 import { isCompleted } from './provider-calls.js';
 
@@ -28,9 +32,33 @@ const directChatsOn = memoizePerObject((view: RunView) => {
   });
 });
 
+const limitsSchema = z.object({
+  providers: z.array(
+    z.object({
+      provider_id: z.string(),
+      models: z.array(z.object({ name: z.string(), max_request_tokens: z.number().nullish() })).catch([]),
+    }),
+  ),
+});
+
+/** Few texts have more tokens than this for each character. */
+const TOKENS_PER_CHARACTER = 0.5;
+
+/** A rotation passes over a model whose `max_request_tokens` the chat exceeds, as its team intends. */
+function mayBeTooLongFor(view: RunView, chat: Exchange, rotation: string, { provider, model }: Member): boolean {
+  const tokens = JSON.stringify(chat.request.body ?? '').length * TOKENS_PER_CHARACTER;
+  const files = probedNodesOf(view).flatMap((node) => limitsSchema.safeParse(jsonFrom(view, node, rotationPath(rotation))).data ?? []);
+  const models = files
+    .flatMap(({ providers }) => providers.filter(({ provider_id }) => provider_id === provider))
+    .flatMap((one) => one.models);
+  return models.some(({ name, max_request_tokens: limit }) => name === model && limit && limit < tokens);
+}
+
 export function serviceOfChat(view: RunView, chat: Exchange): Service {
-  const choices = listedRouteOf(view.ctx, chat) === undefined ? [] : rotationsOfChat(view, chat);
-  return serviceOf(view.ctx, choices, directChatsOn(view)(nodeOfChat(chat)), chat);
+  const route = listedRouteOf(view.ctx, chat);
+  const service = serviceOf(view.ctx, route === undefined ? [] : rotationsOfChat(view, chat), directChatsOn(view)(nodeOfChat(chat)), chat);
+  if (route?.kind !== 'rotation') return service;
+  return { ...service, passedOver: service.passedOver.filter((member) => !mayBeTooLongFor(view, chat, route.id, member)) };
 }
 
 export interface ServedTest extends TestService {
