@@ -6,6 +6,12 @@ export const IN_MEMORY = ':memory:';
 
 type Values = readonly SQLInputValue[];
 
+/** SQLite accepts no host in a URI, so the host of a UNC path becomes part of the path. */
+function uriOf(file: string): string {
+  const { host, pathname } = pathToFileURL(file);
+  return `file://${host && `//${host}`}${pathname}?nolock=1`;
+}
+
 /** A connection without SQLite's own locks, which a network drive may lack. The locks of lock.ts take their place. */
 export class Database implements Disposable {
   readonly #connection: DatabaseSync;
@@ -13,7 +19,7 @@ export class Database implements Disposable {
 
   /** @param lockForRead is for a file that other commands may replace. With it, the connection is read-only. */
   constructor(file: string, lockForRead?: () => Disposable) {
-    const location = file === IN_MEMORY ? file : `${pathToFileURL(file)}?nolock=1`;
+    const location = file === IN_MEMORY ? file : uriOf(file);
     this.#connection = new DatabaseSync(location, { readOnly: lockForRead !== undefined });
     this.#lockForRead = lockForRead;
   }
