@@ -3,6 +3,8 @@ import type { UpstreamResponse } from '../upstream-client.js';
 export type ResponseHead = Pick<UpstreamResponse, 'status' | 'header'>;
 
 const MAX_RETRY_AFTER_MS = 120_000;
+const DEFAULT_COOLDOWN_SECONDS = 60;
+const MAX_COOLDOWN_SECONDS = 86_400;
 
 const isRetryableStatus = (status: number): boolean => status === 408 || status === 409 || status === 429 || status >= 500;
 
@@ -21,4 +23,10 @@ export const isRetryable = (response: ResponseHead): boolean =>
 export function backoffMs(response: ResponseHead | undefined, attempt: number): number {
   const requestedMs = response === undefined ? 0 : requestedDelayMs(response);
   return requestedMs > 0 ? requestedMs : 500 * 2 ** attempt * (1 - 0.25 * Math.random());
+}
+
+/** For the cooldown after a 429, a node reads `Retry-After` only as whole seconds. */
+export function cooldownSeconds(response: Pick<UpstreamResponse, 'header'>): number {
+  const seconds = Number(response.header('retry-after'));
+  return Number.isInteger(seconds) && seconds > 0 ? Math.min(seconds, MAX_COOLDOWN_SECONDS) : DEFAULT_COOLDOWN_SECONDS;
 }
