@@ -216,6 +216,12 @@ describe('a lock that no direct chat can foresee stays on one node, and the repo
     expect(result.exitCode).not.toBe(0);
   });
 
+  test('except without a global token, which the report says', async () => {
+    await failing(FORBIDDEN);
+    const result = await gate({ specs: [spec('support', 'forbidden')], identities: IDENTITIES.slice(1) });
+    expect(result.text).toContain('may also have locked a provider');
+  });
+
   test('for a provider that a direct chat locks', async () => {
     await failing({ provider: 'open', contains: 'forbidden' });
     const result = await gate({ specs: [spec('keyless', 'forbidden')] });

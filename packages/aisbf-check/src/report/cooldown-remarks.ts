@@ -2,6 +2,7 @@ import { uniq } from 'es-toolkit';
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import { interpretResponse } from '../contracts/reading.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
+import { mayLockBlindly } from '../diagnose/facts/own-locks.js';
 import { EXPLAIN_ENABLING } from '../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
@@ -49,7 +50,8 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
   if (route === undefined) return [];
   const names = others.length === 0 ? route : `${route} and ${plural(others.length, 'other route')}`;
   const why = globalIdentities(ctx.cluster).length === 0 ? 'add a global token' : 'a node did not list the members';
-  return [`cannot prevent a cooldown of the providers behind ${names}: ${why}`];
+  const lock = mayLockBlindly(ctx) ? '. On AISBF 0.100.0 and later, this run may also have locked a provider that denies a spec' : '';
+  return [`cannot prevent a cooldown of the providers behind ${names}: ${why}${lock}`];
 }
 
 /** @param shown the findings whose first checks the reader sees */

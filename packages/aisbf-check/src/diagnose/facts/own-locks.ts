@@ -43,10 +43,12 @@ function deniedThroughRoute(chat: Exchange): readonly OwnLock[] {
   return isDenial(quotedStatusIn(lastError)) ? failedProviders.map((provider) => ({ provider, node })) : [];
 }
 
-/** Returns the locks that this run may have caused. Without a global token, it knows neither the release nor the health of a node. */
-export function ownLocksOf(view: RunView): readonly OwnLock[] {
-  const { ctx } = view;
-  const isBlind = globalIdentities(ctx.cluster).length === 0 && !predatesRevision(ctx, 13);
+/** Without a global token, a run knows neither the release nor the health of a node. */
+export function mayLockBlindly(ctx: RunView['ctx']): boolean {
   const mayLock = ctx.cluster.release === undefined || ctx.contract.quirks.has('denial-locks-provider');
-  return isBlind && mayLock ? chatsOf(view).flatMap(deniedThroughRoute) : newLocksInHealth(view);
+  return mayLock && globalIdentities(ctx.cluster).length === 0 && !predatesRevision(ctx, 13);
 }
+
+/** Returns the locks that this run may have caused. */
+export const ownLocksOf = (view: RunView): readonly OwnLock[] =>
+  mayLockBlindly(view.ctx) ? chatsOf(view).flatMap(deniedThroughRoute) : newLocksInHealth(view);
