@@ -50,7 +50,9 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
   if (route === undefined) return [];
   const names = others.length === 0 ? route : `${route} and ${plural(others.length, 'other route')}`;
   const why = globalIdentities(ctx.cluster).length === 0 ? 'add a global token' : 'a node did not list the members';
-  const lock = mayLockBlindly(ctx) ? '. On AISBF 0.100.0 and later, this run may also have locked a provider that denies a spec' : '';
+  const lock = mayLockBlindly(ctx)
+    ? '. On a release with locks, this run may also have locked a provider that denies a spec (aisbf-check explain provider-locked)'
+    : '';
   return [`cannot prevent a cooldown of the providers behind ${names}: ${why}${lock}`];
 }
 

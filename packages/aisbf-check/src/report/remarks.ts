@@ -78,7 +78,7 @@ function remarkOnDoubledPath({ ctx, record }: RunView): readonly string[] {
 function remarkOnOwnLocks(view: RunView): readonly string[] {
   return [...Map.groupBy(ownLocksOf(view), ({ provider }) => provider)].map(([provider, locks]) => {
     const nodes = joinAllNames(uniq(locks.map(({ node }) => node)).toSorted());
-    return `this run may have locked ${provider} on ${nodes}: since AISBF 0.100.0, a node stops calling a provider after a 401 or 403 (aisbf-check explain provider-locked)`;
+    return `this run may have locked ${provider} on ${nodes}: a release with locks stops calling a provider after a 401 or 403 (aisbf-check explain provider-locked)`;
   });
 }
 
