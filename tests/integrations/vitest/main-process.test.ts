@@ -78,10 +78,11 @@ test('a shard tells its own spec files from those of other shards, and from othe
     experimental_defineCacheKeyGenerator: vi.fn(),
   };
   const selected = new SelectedFiles(context, new Set(files), async () => new Set());
-  selected.announced = [...files, join(folder, 'own.test.js')].map((file) => project.createSpecification(file));
-  const inShard = (await new vitest.config.sequence.sequencer(vitest).shard([...selected.announced])).map(({ moduleId }) => moduleId);
+  const all = [...files, join(folder, 'own.test.js')].map((file) => project.createSpecification(file));
+  selected.announced = await new vitest.config.sequence.sequencer(vitest).shard(all);
+  const inShard = selected.announced.map(({ moduleId }) => moduleId);
   expect(selected.current()).toEqual({
-    files: files.filter((file) => inShard.includes(file)).map((file) => ({ file })),
+    files: inShard.filter((file) => files.includes(file)).map((file) => ({ file })),
     filesOfOtherShards: files.filter((file) => !inShard.includes(file)).map((file) => ({ file })),
   });
 });
