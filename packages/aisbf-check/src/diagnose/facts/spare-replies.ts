@@ -44,21 +44,25 @@ const limitsSchema = z.object({
 /** Few texts have more tokens than this for each character. */
 const TOKENS_PER_CHARACTER = 0.5;
 
-/** A rotation passes over a model whose `max_request_tokens` the chat exceeds, as its team intends. */
+/** True if each node's rotation passes over this model, because the chat may exceed its `max_request_tokens`. */
 function mayBeTooLongFor(view: RunView, chat: Exchange, rotation: string, { provider, model }: Member): boolean {
   const tokens = JSON.stringify(chat.request.body ?? '').length * TOKENS_PER_CHARACTER;
   const files = probedNodesOf(view).flatMap((node) => limitsSchema.safeParse(jsonFrom(view, node, rotationPath(rotation))).data ?? []);
-  const models = files
-    .flatMap(({ providers }) => providers.filter(({ provider_id }) => provider_id === provider))
-    .flatMap((one) => one.models);
-  return models.some(({ name, max_request_tokens: limit }) => name === model && limit && limit < tokens);
+  const hasLimit = ({ providers }: z.infer<typeof limitsSchema>): boolean =>
+    providers
+      .filter(({ provider_id }) => provider_id === provider)
+      .some(({ models }) => models.some(({ name, max_request_tokens: limit }) => name === model && limit && limit < tokens));
+  return files.length > 0 && files.every(hasLimit);
 }
 
 export function serviceOfChat(view: RunView, chat: Exchange): Service {
   const route = listedRouteOf(view.ctx, chat);
   const service = serviceOf(view.ctx, route === undefined ? [] : rotationsOfChat(view, chat), directChatsOn(view)(nodeOfChat(chat)), chat);
   if (route?.kind !== 'rotation') return service;
-  return { ...service, passedOver: service.passedOver.filter((member) => !mayBeTooLongFor(view, chat, route.id, member)) };
+  // A team may give short chats to a provider's small model. `answeredBy` names only providers, so it could not accept the big one.
+  const isSmallerModel = (member: Member): boolean =>
+    service.responders.every(({ provider }) => provider === member.provider) && mayBeTooLongFor(view, chat, route.id, member);
+  return { ...service, passedOver: service.passedOver.filter((member) => !isSmallerModel(member)) };
 }
 
 export interface ServedTest extends TestService {
