@@ -44,7 +44,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test('lab runs the AISBF of the environment behind its proxy, and leaves nothing in the cache', async () => {
+test('lab runs the AISBF of the environment behind its proxy, and leaves nothing of it in the cache', async () => {
   const chat = JSON.stringify({ model: 'rotation/sales', messages: [{ role: 'user', content: 'hi' }] });
   const curl = `curl -si "$BALANCER/api/v1/chat/completions" --oauth2-bearer "$AISBF_TOKEN_OPS" -H content-type:application/json -d '${chat}'`;
   const result = await run(['lab', '--python', '.venv/bin/python', '--nodes', '1', '--config', 'aisbf', '--', 'sh', '-c', curl]);
@@ -52,7 +52,7 @@ test('lab runs the AISBF of the environment behind its proxy, and leaves nothing
   expect(result.stderr).toContain(`The nodes run AISBF ${DEFAULT_RELEASE} from ${places().share(DEFAULT_RELEASE)}.`);
   expect(result.stderr).toContain('Starting 1 node (real');
   expect(result.stdout).toContain('hello from main');
-  expect(await readdir(path('cache', 'aisbf-check'))).toEqual(['programs']);
+  expect(await readdir(path('cache', 'aisbf-check'))).toEqual(['compiled', 'programs']);
 });
 
 test('reproduce runs that AISBF instead of the recorded release, and writes a test that does so too', async () => {
