@@ -230,11 +230,11 @@ describe('a lock that no direct chat can foresee stays on one node, and the repo
 });
 
 describe('over plain HTTP, where any member may be disabled', () => {
-  async function gateByName(specs: readonly object[]) {
+  async function gateByName(specs: readonly object[], routes: readonly string[] = []) {
     const hosts = Object.fromEntries(lab.nodes.map(({ id, url }) => [`${id}.example.test:80`, Number(new URL(url).port)]));
     await using proxy = await startForwardProxy({ hosts });
     const nodes = lab.nodes.map(({ id }) => ({ id, url: `http://${id}.example.test` }));
-    return await gate({ specs, nodes, entry: undefined, proxy: proxy.url });
+    return await gate({ specs, routes, nodes, entry: undefined, proxy: proxy.url });
   }
 
   test('a denied prompt fails, and a rejected key of a spare does not', async () => {
@@ -252,6 +252,12 @@ describe('over plain HTTP, where any member may be disabled', () => {
     await failing({ provider: 'main' }, 401);
     const result = await gateByName([spec('hidden', 'hi')]);
     expect(result).toMatchObject({ locked: [expect.any(String)], text: expect.stringContaining('this run may have locked main') });
+  });
+
+  test('an old key on one node is one finding with node and provider, for a spec and its route together', async () => {
+    await lab.inject('node-old-provider-key', { on: 'web2/main' });
+    const result = await gateByName([spec('support', 'hi')], ['rotation/support']);
+    expect(result).toMatchObject({ exitCode: 1, said: ['error web2 main'], locked: [] });
   });
 
   test('a disabled member with a rejected key changes nothing', async () => {
