@@ -19,6 +19,7 @@ const MEMBERS = {
   small: [entry('main/small', 10), entry('spare', 5)],
   even: [entry('main', 1), entry('spare', 1)],
   hidden: [{ ...entry('solo', 10), enabled: false }, entry('main/small', 5), entry('spare', 1)],
+  lonely: [entry('solo', 10), entry('spare', 5)],
   alone: [entry('solo', 1)],
   keyless: [entry('open', 10), entry('spare', 5)],
   thrifty: [entry('capped', 10), entry('spare', 5)],
@@ -267,11 +268,18 @@ describe('over plain HTTP, where any member may be disabled', () => {
     expect(JSON.stringify(await lab.upstreams.requests('solo'))).not.toContain('secret');
   });
 
-  test('a first choice with a rejected key is told from that by one chat, which locks it on one node', async () => {
+  test('a first choice with a rejected key is told from that by a chat that locks one node, and no later run adds one', async () => {
     await failing({ provider: 'main' }, 401);
-    const result = await gateByName([spec('support', 'hi')]);
-    expect(result).toMatchObject({ exitCode: 0, locked: [expect.any(String)], text: expect.stringContaining('may have locked main') });
-    expect(result.said).toContain('warning main');
+    const specs = ['support', 'small', 'even'].map((rotation) => spec(rotation, 'hi'));
+    const first = await gateByName(specs);
+    expect(first).toMatchObject({ exitCode: 0, locked: [expect.any(String)], text: expect.stringContaining('may have locked main') });
+    expect(first.said).toContain('warning main');
+    expect(await gateByName(specs)).toMatchObject({ exitCode: 0, locked: first.locked });
+  });
+
+  test('no such chat is sent after a 403, because applications may call another model of that provider', async () => {
+    await failing({ provider: 'solo' });
+    expect(await gateByName([spec('lonely', 'hi')])).toMatchObject({ exitCode: 2, locked: [] });
   });
 
   test('no member gets a spec if only one model is denied', async () => {

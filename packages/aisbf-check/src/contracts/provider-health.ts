@@ -23,7 +23,9 @@ const degradedSchema = z.looseObject({
 });
 
 /** Returns the locks that a response of `/health` lists. It names a user's own provider `uUSER-ID:PROVIDER`. */
-export function locksInHealth({ json }: ResponseView): readonly { readonly provider: string; readonly status: number | undefined }[] {
+export function locksInHealth({
+  json,
+}: Pick<ResponseView, 'json'>): readonly { readonly provider: string; readonly status: number | undefined }[] {
   const providers = Object.entries(degradedSchema.safeParse(json).data?.providers ?? {});
   return providers.filter(([, { status }]) => status === LOCKED).map(([provider, lock]) => ({ provider, status: lock.upstream_status }));
 }
