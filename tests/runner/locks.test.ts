@@ -19,6 +19,7 @@ const MEMBERS = {
   small: [entry('main/small', 10), entry('spare', 5)],
   even: [entry('main', 1), entry('spare', 1)],
   hidden: [{ ...entry('solo', 10), enabled: false }, entry('main/small', 5), entry('spare', 1)],
+  gap: [entry('main', 10), { ...entry('solo', 7), enabled: false }, entry('spare', 5)],
   lonely: [entry('solo', 10), entry('spare', 5)],
   alone: [entry('solo', 1)],
   keyless: [entry('open', 10), entry('spare', 5)],
@@ -231,11 +232,11 @@ describe('a lock that no direct chat can foresee stays on one node, and the repo
 });
 
 describe('over plain HTTP, where any member may be disabled', () => {
-  async function gateByName(specs: readonly object[], routes: readonly string[] = []) {
+  async function gateByName(specs: readonly object[], routes: readonly (string | object)[] = [], words = ['--quick']) {
     const hosts = Object.fromEntries(lab.nodes.map(({ id, url }) => [`${id}.example.test:80`, Number(new URL(url).port)]));
     await using proxy = await startForwardProxy({ hosts });
     const nodes = lab.nodes.map(({ id }) => ({ id, url: `http://${id}.example.test` }));
-    return await gate({ specs, routes, nodes, entry: undefined, proxy: proxy.url });
+    return await gate({ specs, routes, nodes, entry: undefined, proxy: proxy.url }, words);
   }
 
   test('a denied prompt fails, and a rejected key of a spare does not', async () => {
@@ -261,6 +262,12 @@ describe('over plain HTTP, where any member may be disabled', () => {
     expect(result).toMatchObject({ exitCode: 1, said: ['error web2 main'], locked: [] });
   });
 
+  test('two routes of that provider do not make it a node that fails every chat', async () => {
+    await lab.inject('node-old-provider-key', { on: 'web2/main' });
+    const result = await gateByName([spec('support', 'hi')], ['rotation/support', 'rotation/even']);
+    expect(result).toMatchObject({ exitCode: 1, said: ['error web2 main'], locked: [] });
+  });
+
   test('a disabled member with a rejected key changes nothing', async () => {
     await failing({ provider: 'solo' }, 401);
     const twoRoutes = { name: 'two routes', as: 'bot', steps: [{ chat: chat('support', 'hi') }, { chat: chat('hidden', 'hi') }] };
@@ -275,6 +282,21 @@ describe('over plain HTTP, where any member may be disabled', () => {
     expect(first).toMatchObject({ exitCode: 0, locked: [expect.any(String)], text: expect.stringContaining('may have locked main') });
     expect(first.said).toContain('warning main');
     expect(await gateByName(specs)).toMatchObject({ exitCode: 0, locked: first.locked });
+  });
+
+  test('the node with that lock shows who serves for a run that tests only another node', async () => {
+    await failing({ provider: 'main' }, 401);
+    for (const node of ['web2', 'web1']) {
+      const result = await gateByName([spec('support', 'hi')], [], ['--quick', '--node', node]);
+      expect(result).toMatchObject({ exitCode: 0, locked: ['web2'], text: expect.not.stringContaining('locked on a node') });
+    }
+  });
+
+  test('the spare behind a disabled one stands in for a first choice with a rejected key', async () => {
+    await failing({ provider: 'main' }, 401);
+    const routes = [{ id: 'gap', model: 'rotation/gap', identities: ['bot'] }];
+    expect(await gateByName([spec('gap', 'secret')], routes)).toMatchObject({ exitCode: 0, locked: [expect.any(String)] });
+    expect(JSON.stringify(await lab.upstreams.requests('solo'))).not.toContain('secret');
   });
 
   test('no such chat is sent after a 403, because applications may call another model of that provider', async () => {
