@@ -12,7 +12,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { decisiveExchange, sentExchanges } from './exchanges.js';
+import { sentExchanges } from './exchanges.js';
 
 /** The codes of a chat that got an error or a malformed response. A rejected token, a rate limit or a cooldown is not among them. */
 const BROKEN_CHAT_CODES = [
@@ -40,7 +40,7 @@ function failsEveryChat(view: RunView, node: string): boolean {
   const routeCases = directChatsOn(view, node);
   if (routeCases.length === 0 || routeCases.some(isPassedCase)) return false;
   const passesHealthCheck = healthCases(view).some((judged) => judged.test.node === node && isPassedCase(judged));
-  if (!passesHealthCheck) return false;
+  if (!passesHealthCheck || recordedChatsTo(view, node).some(hasCompleted)) return false;
   return controlChatsBlameNode(view, node) || routeCasesBlameNode(view, routeCases);
 }
 
@@ -52,14 +52,13 @@ function routeCasesBlameNode(view: RunView, routeCases: readonly JudgedCase[]): 
   const failures = routeCases.filter((chat) => failedWith(chat, ...BROKEN_CHAT_CODES));
   const passingElsewhere = failures.filter((failure) => sameChatOnEachNode(view, failure).some(isPassedCase));
   const areAllInternalErrors = failures.every((failure) => failedWith(failure, 'internal-error'));
-  return rulesOutProviders(countProviders(view, passingElsewhere), areAllInternalErrors);
+  return rulesOutProviders(countProviders(passingElsewhere), areAllInternalErrors);
 }
 
-/** Counts the different providers of these chats. A rotation counts as one of its own, unless a member got the chat in its place. */
-export function countProviders(view: RunView, chats: readonly JudgedCase[]): number {
-  const providerOf = (chat: JudgedCase): string | undefined =>
-    chat.factors.provider ?? dataString(chat, 'provider') ?? decisiveExchange(view, chat)?.request.factors.provider;
-  return new Set(chats.map((chat) => providerOf(chat) ?? `route ${chat.test.route}`)).size;
+/** Counts the different providers of these chats. A route that has no single provider, such as a rotation, counts as one of its own. */
+export function countProviders(chats: readonly JudgedCase[]): number {
+  const providers = chats.map((chat) => chat.factors.provider ?? dataString(chat, 'provider') ?? `route ${chat.test.route}`);
+  return new Set(providers).size;
 }
 
 /** Before it tests a route, the run sends a control chat to each provider. If that fails, it skips the test, so no test case shows it. */

@@ -39,8 +39,8 @@ export function areNodeSpecificFailures(view: RunView, failures: readonly Judged
 
   // The chats fail only on this node. If they are just those of one provider among several, that provider may still be the cause.
   const alsoFailsWithoutProvider = failures.length > failedChats.length;
-  const failsWithSeveralProviders = countProviders(view, failedChats) > 1;
-  const runHasOneProvider = countProviders(view, directChats(view)) === 1;
+  const failsWithSeveralProviders = countProviders(failedChats) > 1;
+  const runHasOneProvider = countProviders(directChats(view)) === 1;
   return alsoFailsWithoutProvider || failsWithSeveralProviders || runHasOneProvider;
 }
 
