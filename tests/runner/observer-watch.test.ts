@@ -20,6 +20,17 @@ test.each([50, 495])('a stall of the process after %i ms is recorded with its ti
   expect(cores).toBeGreaterThan(0);
 });
 
+test('a stall right after the start of a slice is recorded', async () => {
+  const started = performance.now();
+  const watch = new LoadMonitor(() => performance.now() - started);
+  // Timers of equal length fire in the order of their creation, so the monitor closes its slice first.
+  await new Promise((resolve) => setTimeout(() => setImmediate(resolve), 500));
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCKED_MS);
+  const duringMs = performance.now() - started - BLOCKED_MS / 2;
+  await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(watch.close().starved.filter(([from, to]) => from < duringMs && to > duringMs)).toHaveLength(1);
+});
+
 test('counts lost connections and local failures', () => {
   const watch = new LoadMonitor(() => 0);
   watch.record({ kind: 'unanswered', class: 'reset', message: '' }, 1);

@@ -45,6 +45,8 @@ export class LoadMonitor {
   #lostConnections = 0;
   readonly #timer: NodeJS.Timeout;
   #pendingClose: NodeJS.Immediate | undefined;
+  #firstTick: NodeJS.Timeout | undefined;
+  #firstDelayMs = 0;
 
   /** @param now milliseconds since the run began */
   constructor(readonly now: () => number) {
@@ -54,8 +56,18 @@ export class LoadMonitor {
     this.#sliceDelay.enable();
     // setImmediate runs after all timers. So the histogram's timer has recorded any stall before the slice is closed.
     this.#timer = setInterval(() => {
-      this.#pendingClose = setImmediate(() => this.#closeSlice()).unref();
+      this.#pendingClose = setImmediate(() => {
+        this.#closeSlice();
+        this.#measureFirstTick();
+      }).unref();
     }, SLICE_MS).unref();
+  }
+
+  /** After a reset, the histogram ignores the time until its next tick, and would miss a stall that begins then. */
+  #measureFirstTick(): void {
+    this.#firstTick = setTimeout(() => {
+      this.#firstDelayMs = this.now() - this.#sliceStartMs - RESOLUTION_MS;
+    }, RESOLUTION_MS).unref();
   }
 
   /**
@@ -88,13 +100,16 @@ export class LoadMonitor {
     const times = systemTimes();
     const toMs = this.now();
     const cpuWaitMs = times.cpuWaitMs === undefined ? undefined : times.cpuWaitMs - (this.#sliceStartTimes.cpuWaitMs ?? 0);
-    return { times, slice: { fromMs: this.#sliceStartMs, toMs, loopDelayMs: toDelayMs(this.#sliceDelay.max), cpuWaitMs } };
+    const loopDelayMs = Math.max(toDelayMs(this.#sliceDelay.max), this.#firstDelayMs);
+    return { times, slice: { fromMs: this.#sliceStartMs, toMs, loopDelayMs, cpuWaitMs } };
   }
 
   #closeSlice(): void {
     const { times, slice } = this.#readCurrentSlice();
     this.#slices.push(slice);
     this.#sliceDelay.reset();
+    clearTimeout(this.#firstTick);
+    this.#firstDelayMs = 0;
     this.#sliceStartTimes = times;
     this.#sliceStartMs = slice.toMs;
   }
