@@ -7,7 +7,7 @@ import { openaiProtocolWith } from '../../../packages/fake-aisbf/src/upstreams/r
 import { now } from '../clock.js';
 import type { ProviderReply } from '../world/nodes.js';
 import type { ProviderCall } from './outcome.js';
-import { appliesTo, type Behaviour, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
+import { appliesTo, type Behaviour, GATE_START_MS, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
 
 /** The providers of a scenario, which all nodes share. */
 export class Providers {
@@ -29,14 +29,16 @@ export class Providers {
     return true;
   }
 
-  #hasEnded(behaviour: Behaviour): boolean {
-    return now() >= (this.#firstMatchMs.get(behaviour) ?? now()) + (behaviour.forMs ?? Number.POSITIVE_INFINITY);
+  #isActive(behaviour: Behaviour): boolean {
+    const { afterMs, forMs = Number.POSITIVE_INFINITY } = behaviour;
+    const beginsMs = afterMs === undefined ? (this.#firstMatchMs.get(behaviour) ?? now()) : GATE_START_MS + afterMs;
+    return beginsMs <= now() && now() < beginsMs + forMs;
   }
 
   call(member: string, node: string, { text, stream }: Completion): ProviderCall {
     if (!this.#isWithinLimit(providerOf(member))) return { member, gave: 429 };
     const behaviour = this.behaviours.find(
-      (one) => appliesTo(one, member, node, text) && (stream || !one.onlyInStreams) && !this.#hasEnded(one),
+      (one) => appliesTo(one, member, node, text) && (stream || !one.onlyInStreams) && this.#isActive(one),
     );
     if (behaviour === undefined) return { member, gave: 'right' };
     if (!this.#firstMatchMs.has(behaviour)) this.#firstMatchMs.set(behaviour, now());

@@ -1,4 +1,4 @@
-import { uniq } from 'es-toolkit';
+import { groupBy, mapValues, uniq } from 'es-toolkit';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { planDocument } from '../../../packages/aisbf-check/src/cli/cluster-run/dry-run.js';
 import { plannedTimeout } from '../../../packages/aisbf-check/src/cli/cluster-run/planned-timeout.js';
@@ -10,12 +10,11 @@ import { addAdmin, resetStores } from '../world/stores.js';
 import { BALANCER_PORT, setCurrentWorld } from '../world/world.js';
 import { clusterOf } from './files.js';
 import type { Chat, Outcome } from './outcome.js';
-import { nodeIdsOf, type Scenario } from './scenario.js';
+import { GATE_START_MS, type GateKeys, nodeIdsOf, type Scenario } from './scenario.js';
 import { SharedCluster } from './shared-cluster.js';
 import { sendTraffic } from './traffic.js';
 
-/** Busy applications have been calling for this long when the gate begins. */
-const GATE_START_MS = 10_000;
+const isFromGate = ({ from }: Pick<Chat, 'from'>): boolean => from === 'gate';
 
 function openCluster(scenario: Scenario): SharedCluster {
   resetClock();
@@ -44,41 +43,59 @@ async function runPlainClient(scenario: Scenario): Promise<readonly Chat[]> {
   return cluster.chats;
 }
 
-async function besideTraffic<T>(scenario: Scenario, work: () => Promise<T>) {
+async function besideTraffic<T>(scenario: Scenario, work: (cluster: SharedCluster) => Promise<T>) {
   const cluster = openCluster(scenario);
-  const done = until(GATE_START_MS).then(async () => ({ result: await work(), endMs: now() }));
+  const done = until(GATE_START_MS).then(async () => ({ result: await work(cluster), endMs: now() }));
   await drive(sendTraffic(cluster, done));
   return { ...(await done), chats: cluster.chats };
 }
 
-/** Runs the applications beside the gate, and then on a new cluster without it. */
-export async function runScenario(scenario: Scenario): Promise<Outcome> {
+type OfGate = Omit<Outcome, 'cooldowns' | 'chats' | 'chatsWithoutGate' | 'clientChats'>;
+
+/** Loading the cluster file takes real time, so it must end before the virtual clock runs. */
+async function prepareGate(scenario: Scenario, index: number): Promise<(world: SharedCluster) => Promise<OfGate>> {
   const { quick = true, allow = ['spends'], ...options } = scenario.options ?? {};
   const cluster = withPermissions(await clusterOf(scenario), allow);
   const selected = { checks: allChecks, quick };
   const timeoutMs = options.timeoutMs ?? (await plannedTimeout(cluster, selected));
-  const warnings: string[] = [];
-  const runOptions = { ...options, cluster, quick, timeoutMs, seed: 'sim', onWarning: (text: string) => warnings.push(text) };
-  const { result, endMs, chats } = await besideTraffic(scenario, () => runChecks(runOptions));
-  const withoutGate = await besideTraffic(scenario, () => until(endMs));
-  const { document, view } = result;
-  const gateChats = chats.filter(({ from }) => from === 'gate');
   const plan = planDocument(cluster, selected);
-  return {
-    exitCode: document.exitCode,
-    findings: document.findings,
-    document,
-    results: view.cases,
-    record: view.record,
-    seconds: (endMs - GATE_START_MS) / 1000,
-    warnings,
-    plannedChats: plan.usual.completions,
-    plannedPace: plan.pace,
-    gateChats,
-    calls: gateChats.flatMap(({ calls }) => calls),
-    cooldowns: uniq(chats.flatMap(({ cooldowns }) => cooldowns)),
-    chats,
-    chatsWithoutGate: withoutGate.chats,
-    clientChats: await runPlainClient(scenario),
+  return async (world) => {
+    const before = { ms: now(), chats: world.chats.length, listings: world.listings.length, locks: world.newLocks.length };
+    const warnings: string[] = [];
+    const onWarning = (text: string) => warnings.push(text);
+    const { document, view } = await runChecks({ ...options, cluster, quick, timeoutMs, seed: `sim${index || ''}`, onWarning });
+    const gateChats = world.chats.slice(before.chats).filter(isFromGate);
+    const ownLocks = groupBy(world.newLocks.slice(before.locks).filter(isFromGate), ({ node }) => node);
+    return {
+      exitCode: document.exitCode,
+      findings: document.findings,
+      document,
+      results: view.cases,
+      record: view.record,
+      seconds: (now() - before.ms) / 1000,
+      warnings,
+      plannedChats: plan.usual.completions,
+      plannedPace: plan.pace,
+      gateChats,
+      calls: gateChats.flatMap(({ calls }) => calls),
+      listings: world.listings.slice(before.listings).filter(isFromGate),
+      locks: world.locks,
+      ownLocks: mapValues(ownLocks, (locks) => locks.map(({ provider }) => provider)),
+    };
   };
+}
+
+/** Runs the applications beside the gates, which follow each other at once, and then on a new cluster without them. */
+export async function runScenario(scenario: Scenario, gates: readonly GateKeys[]): Promise<readonly Outcome[]> {
+  const prepared: Awaited<ReturnType<typeof prepareGate>>[] = [];
+  for (const [index, keys] of gates.entries()) prepared.push(await prepareGate({ ...scenario, ...keys }, index));
+  const { result, endMs, chats } = await besideTraffic(scenario, async (world) => {
+    const outcomes: OfGate[] = [];
+    for (const runGate of prepared) outcomes.push(await runGate(world));
+    return outcomes;
+  });
+  const withoutGate = await besideTraffic(scenario, () => until(endMs));
+  const cooldowns = uniq(chats.flatMap((chat) => chat.cooldowns));
+  const clientChats = await runPlainClient(scenario);
+  return result.map((ofGate) => ({ ...ofGate, cooldowns, chats, chatsWithoutGate: withoutGate.chats, clientChats }));
 }

@@ -29,7 +29,9 @@ const env = {
 };
 export const variable = (name: keyof typeof env): string => `\${${name}}`;
 
-export const urlOf = (number: number): string => `http://127.0.0.1:${BALANCER_PORT + number}`;
+/** The seams open no socket, and read only the port. A remote address is one of those that are reserved for examples. */
+export const urlOf = (number: number, isRemote = false): string =>
+  `http://${isRemote ? `192.0.2.${number + 1}` : '127.0.0.1'}:${BALANCER_PORT + number}`;
 
 export const loadClusterText = memoize((text: string): Promise<Cluster> => {
   // The folder of the bundle is temporary.

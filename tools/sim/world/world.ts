@@ -27,7 +27,7 @@ export interface Reply {
   readonly text: string;
 }
 
-const gatewayError = (status: number, text: string, atMs: number): Reply => ({
+export const gatewayError = (status: number, text: string, atMs: number): Reply => ({
   atMs,
   status,
   headers: { 'content-type': 'text/html', server: 'nginx' },
