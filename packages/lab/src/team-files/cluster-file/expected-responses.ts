@@ -1,10 +1,9 @@
 import type { Cluster } from 'aisbf-check/runs';
 import { dryRunSpec, parseModel } from 'aisbf-check/runs';
 import { groupBy, maxBy, orderBy, takeRightWhile, uniqBy } from 'es-toolkit';
-import { previewResponse, readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
+import { previewResponse, readCompletion, type ScriptRule, scriptSchema, textMatching } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { madeUpReplies } from './made-up-replies.js';
-import { textMatching } from './samples.js';
 import { type ModelCall, modelCallsInSpecs, type Spec } from './spec-calls.js';
 import { isReplyVariable, toolResultIn } from './turns.js';
 

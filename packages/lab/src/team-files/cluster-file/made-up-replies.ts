@@ -1,9 +1,9 @@
 import { pick } from 'es-toolkit';
 import get from 'es-toolkit/compat/get';
 import set from 'es-toolkit/compat/set';
-import type { ScriptRule } from 'fake-aisbf/upstreams';
+import { type JsonValue, mergeSchemas, type ScriptRule, textMatching, valueOfSchema } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
-import { type JsonValue, type Matcher, mergeSchemas, textMatching, valueMatching, valueOfSchema } from './samples.js';
+import { type Matcher, valueMatching } from './samples.js';
 import { type Assertion, type ExpectedCall, likelyCalls, type ModelCall, requiredCalls } from './spec-calls.js';
 
 /** Matches `length(data[0].embedding)` and `data[].length(embedding)`. */

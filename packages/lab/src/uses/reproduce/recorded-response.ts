@@ -1,9 +1,9 @@
 import type { Observation, RunView } from 'aisbf-check/runs';
 import { interpretResponse } from 'aisbf-check/runs';
 import { escapeRegExp, mapValues, pick, uniq } from 'es-toolkit';
+import { firstCharacters } from 'fake-aisbf/upstreams';
 import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import type { ReplayedResponse } from '../../components/replay/replay.js';
-import { firstCharacters } from '../../support/first-characters.js';
 import { listingsOfNode } from '../../team-files/run-record/recorded-listings.js';
 
 /** Other headers describe the connection, or may identify the cluster. */
