@@ -1,4 +1,4 @@
-import { attempt, intersectionWith, isEqual, isPlainObject, mergeWith, union } from 'es-toolkit';
+import { attempt, intersectionWith, isEqual, isPlainObject, mergeWith, omit, union } from 'es-toolkit';
 import get from 'es-toolkit/compat/get';
 import { z } from 'zod';
 import { firstCharacters } from './first-characters.js';
@@ -10,6 +10,7 @@ export type JsonValue = z.infer<ReturnType<typeof z.json>>;
 /** The sample for each escape of a regular expression, such as `1` for `\d`. */
 const SAMPLE_OF_ESCAPE: Readonly<Record<string, string>> = { b: '', d: '1', s: ' ', S: 'a', w: 'a' };
 const MAX_SAMPLE_ITEMS = 1000;
+const MAX_SAMPLE_VALUES = 20_000;
 
 /** Builds a text that matches a simple regular expression. Returns undefined if the expression is too complex for the steps below. */
 export function textMatching(written: string, flags = ''): string | undefined {
@@ -49,9 +50,11 @@ const SAMPLE_OF_FORMAT: Readonly<Record<string, string>> = {
   email: 'name@example.com',
   uri: 'https://example.com/',
   url: 'https://example.com/',
+  hostname: 'example.com',
   ipv4: '192.0.2.1',
   ipv6: '2001:db8::1',
   uuid: '00000000-0000-4000-8000-000000000000',
+  uuid4: '00000000-0000-4000-8000-000000000000',
 };
 
 export function withLength(sample: JsonValue | undefined, length: JsonValue | undefined): JsonValue | undefined {
@@ -61,28 +64,38 @@ export function withLength(sample: JsonValue | undefined, length: JsonValue | un
   return Array.from({ length }, (_item, index) => structuredClone(items[index] ?? items[0] ?? 'text'));
 }
 
+const optionalNumber = z.number().optional().catch(undefined);
+
 /** The JSON Schema keywords that are supported. The defaults lead to an array with 1 item, and to the number 1. */
 const keywordsSchema = z.object({
   $ref: z.string().optional(),
   const: z.json().optional(),
   enum: z.array(z.json()).optional(),
-  examples: z.array(z.json()).optional(),
+  examples: z.array(z.json()).catch([]),
   type: z.union([z.string(), z.array(z.string())]).optional(),
+  allOf: z.array(z.unknown()).optional(),
   anyOf: z.array(z.unknown()).optional(),
   oneOf: z.array(z.unknown()).optional(),
-  properties: z.record(z.string(), z.unknown()).optional(),
-  required: z.array(z.string()).default([]),
+  properties: z.record(z.string(), z.unknown()).default({}),
+  required: z.array(z.string()).catch([]),
+  additionalProperties: z.unknown().optional(),
+  minProperties: z.number().default(0),
+  prefixItems: z.array(z.unknown()).optional(),
   items: z.unknown().optional(),
-  minItems: z.number().default(1),
-  minimum: z.number().optional(),
-  maximum: z.number().default(1),
-  exclusiveMinimum: z.number().optional(),
+  minItems: optionalNumber,
+  maxItems: z.number().default(MAX_SAMPLE_ITEMS),
+  uniqueItems: z.boolean().catch(false),
+  minimum: z.number().default(-Infinity),
+  maximum: z.number().default(Infinity),
+  exclusiveMinimum: optionalNumber,
+  exclusiveMaximum: optionalNumber,
+  multipleOf: z.number().positive().optional().catch(undefined),
   minLength: z.number().default(0),
   maxLength: z.number().default(Number.MAX_SAFE_INTEGER),
   format: z.string().default(''),
   pattern: z.string().optional(),
-  allOf: z.array(z.unknown()).optional(),
 });
+type Keywords = z.infer<typeof keywordsSchema>;
 
 /** Combines schemas that one value must fit. Where they disagree, the first wins. */
 export function mergeSchemas(schemas: readonly unknown[]): object {
@@ -95,46 +108,100 @@ export function mergeSchemas(schemas: readonly unknown[]): object {
   return schemas.filter(isPlainObject).reduce((merged, schema) => mergeWith(merged, structuredClone(schema), mergeKeyword), {});
 }
 
-const referenced = ($ref: string, root: unknown): unknown => get(root, $ref.split('/').slice(1));
-
-/** Builds a sample value from the common keywords of a JSON Schema. */
-export function valueOfSchema(schema: unknown, root = schema, followed: readonly string[] = []): JsonValue {
-  const keywords = keywordsSchema.safeParse(schema).data;
-  if (keywords === undefined) return null;
-  const { $ref } = keywords;
-  if ($ref !== undefined) return followed.includes($ref) ? null : valueOfSchema(referenced($ref, root), root, [...followed, $ref]);
-  if (keywords.allOf !== undefined && isPlainObject(schema)) {
-    const references = keywords.allOf.flatMap((part) => keywordsSchema.safeParse(part).data?.$ref ?? []);
-    if (references.some((reference) => followed.includes(reference))) return null;
-    const parts = [{ ...schema, allOf: undefined }, ...keywords.allOf, ...references.map((reference) => referenced(reference, root))];
-    return valueOfSchema({ ...mergeSchemas(parts), $ref: undefined }, root, [...followed, ...references]);
-  }
-  const listedValue = keywords.const ?? keywords.enum?.[0] ?? keywords.examples?.[0];
-  if (listedValue !== undefined) return listedValue;
-  const {
-    properties = {},
-    required,
-    items,
-    minItems,
-    minimum,
-    maximum,
-    exclusiveMinimum,
-    minLength,
-    maxLength,
-    format,
-    pattern,
-  } = keywords;
-  const keys = [...Object.keys(properties), ...required];
-  if (keys.length > 0) return Object.fromEntries(keys.map((key) => [key, valueOfSchema(properties[key], root, followed)]));
-  const alternative = (keywords.anyOf ?? keywords.oneOf)?.[0];
-  if (alternative !== undefined) return valueOfSchema(alternative, root, followed);
-  // `type` may be a list, of which the first item is used.
-  const [type = ''] = [keywords.type ?? []].flat();
-  if (type === 'array') return Array.from({ length: Math.min(minItems, MAX_SAMPLE_ITEMS) }, () => valueOfSchema(items, root, followed));
-  if (type === 'number' || type === 'integer')
-    return minimum ?? (exclusiveMinimum === undefined ? Math.min(1, maximum) : exclusiveMinimum + 1);
-  const ofType = type === 'string' ? withLength('text', Math.min(maxLength, Math.max(minLength, 'text'.length))) : SAMPLE_OF_TYPE[type];
-  // JSON Schema reads a pattern as Unicode, but that of a tool's parameter need not be valid as such.
-  const [, unicodeSample] = attempt(() => sampleOfPattern(pattern, 'u'));
-  return unicodeSample ?? sampleOfPattern(pattern) ?? SAMPLE_OF_FORMAT[format] ?? ofType ?? null;
+function referenced($ref: string, root: unknown): unknown {
+  const [, ...path] = $ref.split('/').map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
+  return path.length === 0 ? root : get(root, path);
 }
+
+/** Where a sample is built. */
+interface Place {
+  readonly root: unknown;
+  /** The references that led here. One that comes again has no sample, so a recursive schema ends. */
+  readonly followed: readonly string[];
+  /** Makes the items of a set differ. */
+  readonly variant: number;
+  /** Nested lists and shared definitions multiply, so the number of values is limited. */
+  readonly budget: { values: number };
+}
+
+function sampleNumber(keywords: Keywords, isInteger: boolean, variant: number): number {
+  const { minimum, maximum, exclusiveMinimum = -Infinity, exclusiveMaximum = Infinity, multipleOf } = keywords;
+  const [low, high] = [Math.max(minimum, exclusiveMinimum), Math.min(maximum, exclusiveMaximum)];
+  const step = multipleOf ?? 1;
+  const near = Number.isFinite(low) ? low : Math.min(step, high);
+  const [above, below] = [Math.ceil(near / step), Math.floor(near / step)];
+  const multiples = [above + variant, above + variant + 1, below - variant, below - variant - 1].map((count) => count * step);
+  const candidates = isInteger || multipleOf !== undefined ? multiples : [near + variant, ...multiples, low + (high - low) / (2 + variant)];
+  return candidates.find((value) => value >= minimum && value <= maximum && value > exclusiveMinimum && value < exclusiveMaximum) ?? near;
+}
+
+function sampleText({ minLength, maxLength, format, pattern }: Keywords, variant: number): JsonValue | undefined {
+  // JSON Schema reads a pattern as Unicode, but that of a tool's parameter need not be valid as such, or in JavaScript at all.
+  const matching = ['u', ''].map((flags) => attempt(() => sampleOfPattern(pattern, flags))[1]).find((text) => text != null);
+  if (matching != null) return matching.padEnd(Math.min(minLength, MAX_SAMPLE_ITEMS), matching.at(-1));
+  const word = variant === 0 ? 'text' : `${variant}text`;
+  return SAMPLE_OF_FORMAT[format] ?? withLength(word, Math.min(MAX_SAMPLE_ITEMS, maxLength, Math.max(minLength, word.length)));
+}
+
+function sampleList({ items, prefixItems, minItems, maxItems, uniqueItems }: Keywords, place: Place): JsonValue {
+  // Before draft 2020-12, `items` listed the parts of a tuple.
+  const tuple: readonly unknown[] = prefixItems ?? (Array.isArray(items) ? items : []);
+  const length = Math.min(Math.max(minItems ?? 1, tuple.length), maxItems, MAX_SAMPLE_ITEMS);
+  return Array.from({ length }, (_, index) => sampleOf(tuple[index] ?? items, uniqueItems ? { ...place, variant: index } : place)).filter(
+    (item) => item !== undefined,
+  );
+}
+
+function sampleObject({ properties, required, additionalProperties, minProperties }: Keywords, place: Place): JsonValue | undefined {
+  const named = union(Object.keys(properties), required);
+  const further = Array.from({ length: Math.min(minProperties, MAX_SAMPLE_ITEMS) - named.length }, (_, index) => `key${index + 1}`);
+  const sample: [string, JsonValue][] = [];
+  for (const key of [...named, ...further]) {
+    const value = sampleOf(properties[key] ?? additionalProperties, place);
+    if (value !== undefined) sample.push([key, value]);
+    // The value around this one may do without it. At the top, an incomplete object is the best value.
+    else if (required.includes(key) && place.followed.length > 0) return undefined;
+  }
+  return Object.fromEntries(sample);
+}
+
+/** Returns undefined if the schema has no sample at this place. */
+function sampleOf(schema: unknown, place: Place): JsonValue | undefined {
+  place.budget.values -= 1;
+  if (schema === false || place.budget.values < 0) return undefined;
+  const keywords = keywordsSchema.safeParse(schema).data;
+  if (keywords === undefined || !isPlainObject(schema)) return null;
+  const { $ref, allOf, anyOf, oneOf, enum: choices = [] } = keywords;
+  const mergedWith = (parts: readonly unknown[], applied: readonly string[], followed = place.followed) =>
+    sampleOf(mergeSchemas([omit(schema, applied), ...parts]), { ...place, followed });
+  if ($ref !== undefined || allOf !== undefined) {
+    const parts = allOf ?? [];
+    const references = [schema, ...parts].flatMap((part) => keywordsSchema.safeParse(part).data?.$ref ?? []);
+    if (references.some((reference) => place.followed.includes(reference))) return undefined;
+    const inlined = parts.filter(isPlainObject).map((part) => omit(part, ['$ref']));
+    const targets = references.map((reference) => referenced(reference, place.root));
+    return mergedWith([...inlined, ...targets], ['$ref', 'allOf'], [...place.followed, ...references]);
+  }
+  if (keywords.const !== undefined) return keywords.const;
+  const listedValue = choices[place.variant % choices.length] ?? choices[0] ?? keywords.examples[place.variant];
+  if (listedValue !== undefined) return listedValue;
+  const alternatives = anyOf ?? oneOf;
+  if (alternatives !== undefined)
+    return alternatives
+      .values()
+      .map((alternative) => mergedWith([alternative], [anyOf ? 'anyOf' : 'oneOf']))
+      .find((sample) => sample !== undefined);
+  // `type` may be a list, of which the first item is used.
+  const types = [keywords.type ?? []].flat();
+  const hasKeys = Object.keys(keywords.properties).length + keywords.required.length > 0;
+  const [type = hasKeys ? 'object' : ''] = types;
+  if (type === 'object') return sampleObject(keywords, place) ?? (types.includes('null') ? null : undefined);
+  if (type === 'array') return sampleList(keywords, place);
+  if (type === 'number' || type === 'integer') return sampleNumber(keywords, type === 'integer', place.variant);
+  const isText = type === 'string' || (type === '' && (keywords.pattern !== undefined || keywords.format !== ''));
+  return (isText ? sampleText(keywords, place.variant) : SAMPLE_OF_TYPE[type]) ?? null;
+}
+
+/** Builds a sample value from the common keywords of a JSON Schema. If it cannot satisfy the schema, it returns its best value. */
+export const valueOfSchema = (schema: unknown): JsonValue =>
+  sampleOf(schema, { root: schema, followed: [], variant: 0, budget: { values: MAX_SAMPLE_VALUES } }) ?? null;

@@ -94,6 +94,22 @@ describe.each(['plain', 'streamed'])('a %s chat', (form) => {
     expect((await chat([], { ...asking('Hello'), tools, tool_choice })).tool).toBe(name);
   });
 
+  const parameters = { type: 'object', properties: { id: { type: 'integer', minimum: 7 } }, required: ['id'] };
+  const forcing = (tool: object) => ({ ...asking('Hello'), tools: [{ function: { name: 'order', ...tool } }], tool_choice: 'required' });
+
+  test.each([false, true])("that forces a call gets arguments that fit the tool's parameters (stream: %s)", async (stream) => {
+    expect((await chat([], { ...forcing({ parameters }), stream })).arguments).toBe('{"id":7}');
+    expect((await chat([], { ...forcing({}), stream })).arguments).toBe('{}');
+  });
+
+  test('that forces a call gets what a script says, unless the rule is for other chats', async () => {
+    expect((await chat([{ toolCall: { name: 'order' } }], forcing({ parameters }))).arguments).toBe('{}');
+    expect((await chat([{ text: 'No.' }], forcing({}))).content).toBe('No.');
+    const script = [{ when: { forcesCall: false }, text: 'No.' }];
+    expect((await chat(script, forcing({}))).tool).toBe('order');
+    expect((await chat(script, asking('Hello'))).content).toBe('No.');
+  });
+
   const afterResults = (...ids: string[]) => ({
     model: 'm1',
     tools,

@@ -32,6 +32,8 @@ const conditionSchema = z.strictObject({
   after: z.array(z.string()).optional(),
   /** The number of the reply in its conversation, from 1. Ollama's protocol has no turns, so there this always fits. */
   turn: z.int().positive().optional(),
+  /** Whether the `tool_choice` of the chat forces a call. */
+  forcesCall: z.boolean().optional(),
 });
 
 export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
@@ -93,6 +95,7 @@ export interface ReceivedRequest {
   readonly text: string;
   readonly lastText?: string;
   readonly turn?: number | undefined;
+  readonly forcesCall?: boolean;
 }
 
 /** The providers share the rules of a script. Parsing copies them, so a script that is set again starts anew. */
@@ -106,7 +109,7 @@ export function countUse(rule: ScriptRule): void {
 
 export function matchingRules(
   script: readonly ScriptRule[],
-  { provider, model, text, lastText = text, turn }: ReceivedRequest,
+  { provider, model, text, lastText = text, turn, forcesCall = false }: ReceivedRequest,
 ): readonly ScriptRule[] {
   return script.filter(hasUsesLeft).filter(({ when = {} }) => {
     const providerMatches = when.provider === undefined || when.provider === provider;
@@ -114,7 +117,8 @@ export function matchingRules(
     const textMatches = when.contains === undefined || (when.after ? lastText : text).includes(when.contains);
     const historyMatches = (when.after ?? []).every((part) => text.includes(part));
     const turnMatches = when.turn === undefined || turn === undefined || when.turn === turn;
-    return providerMatches && modelMatches && textMatches && historyMatches && turnMatches;
+    const choiceMatches = when.forcesCall === undefined || when.forcesCall === forcesCall;
+    return providerMatches && modelMatches && textMatches && historyMatches && turnMatches && choiceMatches;
   });
 }
 

@@ -76,9 +76,12 @@ function rulesFor(specs: readonly Spec[], routeRules: readonly ScriptRule[]): re
   const fallbacks = specRules.flatMap(({ when: { after, turn: _turn, ...when } = {}, ...reply }) =>
     after && when.contains ? { when, ...reply } : [],
   );
-  const valid: readonly ScriptRule[] = [...specRules, ...plainTurns, ...routeRules, ...fallbacks].filter(
-    (rule) => scriptSchema.safeParse([rule]).success,
-  );
+  const rules: readonly ScriptRule[] = [...specRules, ...plainTurns, ...routeRules, ...fallbacks];
+  // A reply in words must not replace the call that another chat with a similar prompt forces.
+  const someForceCall = calls.some(({ forcesCall }) => forcesCall);
+  const valid = rules
+    .map((rule) => (someForceCall && rule.toolCalls === undefined ? { ...rule, when: { ...rule.when, forcesCall: false } } : rule))
+    .filter((rule) => scriptSchema.safeParse([rule]).success);
   // A conversation holds the prompts of its earlier turns, and one prompt may be part of another. So the latest and longest come first.
   const lengthOf = ({ when }: ScriptRule): number => [when?.contains, ...(when?.after ?? [])].join(' ').length;
   return orderBy(

@@ -1,5 +1,6 @@
 import type { Cluster } from 'aisbf-check/runs';
 import { groupBy, sortBy, takeRightWhile, toMerged } from 'es-toolkit';
+import { readCompletion } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { toolResultIn } from './turns.js';
 
@@ -39,6 +40,7 @@ export interface ModelCall {
   /** The messages of a chat. Other requests, such as embeddings, have none. */
   readonly messages: readonly unknown[];
   readonly tools: readonly unknown[];
+  readonly forcesCall: boolean;
   readonly expect: readonly Assertion[];
   readonly captures: Step['captures'];
   /** False if the spec expects a refusal or an error status. */
@@ -79,6 +81,7 @@ export function modelCallsInSpecs(specs: readonly Spec[]): readonly ModelCall[] 
           ...request,
           messages,
           identities,
+          forcesCall: readCompletion(bodyOf(step)).forcesCall,
           expect: step.expect,
           captures: step.captures,
           shouldSucceed: !step.expect.some(expectsFailure),

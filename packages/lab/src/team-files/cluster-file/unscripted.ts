@@ -11,17 +11,16 @@ const MODEL_OUTPUT = /\bmessage\.(content|tool_calls)\b|\bembedding\b/;
 /** A call of a tool that the chat does not offer, or that the next turn does not answer, is a mistake of the spec. No script repairs it. */
 function needsAnotherResponse(unmet: Assertion | Step['captures'][number], step: Step, body: unknown): boolean {
   if ('from' in unmet) return unmet.from.kind === 'content' || (unmet.from.kind === 'json' && MODEL_OUTPUT.test(unmet.from.expression));
-  if (unmet.kind === 'toolCall') return readCompletion(body).tools.includes(unmet.name);
-  if (unmet.kind === 'answerableCalls') {
-    const isOffered = (name: string): boolean => readCompletion(body).tools.includes(name);
+  const isOffered = (name: string): boolean => readCompletion(body).tools.some((tool) => tool.name === name);
+  if (unmet.kind === 'toolCall') return isOffered(unmet.name);
+  if (unmet.kind === 'answerableCalls')
     return unmet.names.every(isOffered) && requiredCalls(step.expect).every(({ name }) => unmet.names.includes(name));
-  }
   return unmet.kind === 'json' ? MODEL_OUTPUT.test(unmet.expression) : hasTrait(unmet, 'model-output');
 }
 
 /** Any member of a route may answer. Parsing puts the keys into one order. */
 const forAnyProvider = (script: readonly ScriptRule[]): readonly ScriptRule[] =>
-  scriptSchema.parse(script.map((rule) => ({ ...rule, when: pick(rule.when ?? {}, ['contains', 'after', 'turn']) })));
+  scriptSchema.parse(script.map((rule) => ({ ...rule, when: pick(rule.when ?? {}, ['contains', 'after', 'turn', 'forcesCall']) })));
 
 /**
  * Lists the expectations that the made-up responses do not meet, unless the user has scripted that response.

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
 import type { ScriptRule } from 'fake-aisbf/upstreams';
 import { expect, test } from 'vitest';
+import { previewOf } from './expected-responses.js';
 import { unscriptedExpectations } from './unscripted.js';
 import { planLabFor } from './user-lab.js';
 
@@ -136,4 +137,13 @@ test('an expectation that the lab cannot meet needs a script, unless it has one 
   expect(await unscripted([hard], [{ when: { contains: 'other' }, text: 'wrong' }])).toEqual(['new']);
   expect(await unscripted([hard], [{ when: { contains: 'go' }, text: 'wrong' }])).toEqual([]);
   expect(await unscripted([`${asking('go')}, expect: { toolCall: put, status: 200, json: { nothing: 1 } }`])).toEqual([]);
+});
+
+test('a text that one spec expects does not replace the call that another spec forces', async () => {
+  const tools = [{ type: 'function', function: { name: 'triage' } }];
+  const forced = { model: 'own/big', messages: [{ role: 'user', content: 'Where is it?' }], tools, tool_choice: 'required' };
+  const { cluster } = await load(`${CLUSTER}  - { name: forced, as: shop, chat: ${JSON.stringify(forced)} }\n`);
+  const { script = [] } = planLabFor(cluster).options;
+  expect(previewOf(script, forced)).toMatchObject({ choices: [{ finish_reason: 'tool_calls' }] });
+  expect(previewOf(script, { ...forced, tool_choice: 'auto' })).toMatchObject({ choices: [{ message: { content: 'here' } }] });
 });
