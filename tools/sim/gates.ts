@@ -15,7 +15,7 @@ const timeout = values.timeout === undefined ? {} : { timeoutMs: parseDuration(v
 async function simulate(seed: number, without?: string): Promise<Gate> {
   switches.off = without;
   try {
-    return await gateOfSeed(seed, { ...drawShape(seed), ...timeout }, values.requests ? printRequest : undefined);
+    return await gateOfSeed(seed, { ...drawShape(seed), release: values.release, ...timeout }, values.requests ? printRequest : undefined);
   } catch (cause) {
     throw new Error(`Failed to simulate seed ${seed}. Please run it alone with --requests.`, { cause });
   }
@@ -46,6 +46,7 @@ async function runSeeds(seeds: readonly number[]): Promise<boolean> {
     const gate = await simulate(seed);
     const result = resultOf(gate);
     results.push(result);
+    if (values.json) print(JSON.stringify({ seed, fault: gate.fault?.kind, ...result }));
     if (result.mistakes.length > 0 || values.verbose || values.requests) printGate(seed, gate, values.requests === true);
     for (const name of [...switches.used]) if (unproven.has(name) && (await isNeeded(name, seed, gate))) unproven.delete(name);
   }

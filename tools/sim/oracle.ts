@@ -5,8 +5,12 @@ import type { Fault } from './world/draw.js';
 
 export type Mistake = 'red' | 'inconclusive' | 'green' | 'innocent suspect' | 'moved traffic';
 
+const isOfOneSpec = (fault: Fault | undefined): boolean => fault?.kind.endsWith('-spec') === true;
+
 /** Says why the gate had no chance to see the fault, or returns undefined if it had one. */
 function exemptionOf({ shape, hits, reads, view }: Gate, fault: Fault): string | undefined {
+  // A gate that leaves a declared request out has no excuse.
+  if (isOfOneSpec(fault)) return undefined;
   if (hits === 0) return 'no request met the fault';
   const isBusy = shape.blocks && shape.appShare > 0;
   if (fault.kind === 'node-hangs' && Number.isFinite(fault.lastsMs)) {
@@ -37,10 +41,10 @@ export function whyPassed(gate: Gate): string | undefined {
 
 function isGuilty({ factor, level }: Suspect, fault: Fault | undefined): boolean {
   // Every route of the world uses both providers.
-  const usesProvider = fault?.kind.startsWith('provider') === true && (factor === 'route' || factor === 'spec');
+  const isAffected = (fault?.kind.startsWith('provider') || isOfOneSpec(fault)) && (factor === 'route' || factor === 'spec');
   const isOtherEnd = factor === 'provider' && fault?.providers?.includes(level) === true;
   // `everything` names no component.
-  return usesProvider || isOtherEnd || (fault !== undefined && factor === 'everything') || level === fault?.target;
+  return isAffected || isOtherEnd || (fault !== undefined && factor === 'everything') || level === fault?.target;
 }
 
 /** True if a finding says that it cannot tell its suspects from others, and the broken component alone is one of those. */

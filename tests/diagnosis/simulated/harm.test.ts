@@ -2,10 +2,11 @@ import { range } from 'es-toolkit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { describeOutcome } from '../../../tools/sim/harm/describe.js';
 import { drawScenario } from '../../../tools/sim/harm/draw.js';
-import { judge } from '../../../tools/sim/harm/oracle.js';
+import { drawGates } from '../../../tools/sim/harm/draw-gates.js';
+import { judge, lockedNodes } from '../../../tools/sim/harm/oracle.js';
 import { providerOf, QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
-import { summaryOf } from '../../../tools/sim/harm/summary.js';
+import { isAcceptable, type JudgedGate, summaryOf, summaryOfBroken } from '../../../tools/sim/harm/summary.js';
 
 const simulator = await startSimulator();
 afterAll(simulator.stop);
@@ -65,12 +66,26 @@ test.each<[string, (scenario: Scenario) => boolean]>([
   expect(range(400).filter((seed) => isDrawn(drawScenario(seed))).length).toBeGreaterThanOrEqual(20);
 });
 
+test.each<[string, (scenario: Scenario) => unknown]>([
+  ['a balancer that blocks a spec', ({ balancerBlocks }) => balancerBlocks],
+  ['an error for only one spec', ({ behaviours }) => behaviours?.[0]?.ifPromptHas?.startsWith('Case')],
+  ['a burst of errors', ({ behaviours }) => behaviours?.[0]?.forMs],
+  ['a keyless provider that denies its listing', ({ keyless, listingStatus }) => keyless?.length && listingStatus],
+  ['a disabled member', ({ disabled }) => disabled],
+  ['a standing lock', ({ locks }) => locks],
+  ['a mixed cluster', ({ releasesOnNodes }) => releasesOnNodes?.['n2']],
+  ['plain HTTP without readRotations', ({ isPlainHttp, file }) => isPlainHttp && file === undefined],
+])('on 0.100.0, at least one seed in twenty draws %s', (_, isDrawn) => {
+  const seeds = range(400).filter((seed) => drawGates(seed, '0.100.0').some(([, scenario]) => isDrawn(scenario)));
+  expect(seeds.length).toBeGreaterThanOrEqual(20);
+});
+
 describe('the oracle', () => {
   const idleRoute = { rotations: { shop: TWO_MODELS }, specs: specsOn(SHOP, 3), applications: [{ model: 'oak/large' }] };
   const behaviours = [{ member: 'oak/small', gives: 500, ifPromptHas: QUESTION }];
 
   test('first says how many gates made an application lose a request, of whatever kind', () => {
-    const [first, split] = summaryOf([
+    const [first, split] = summaryOfBroken([
       { seed: 1, judgement: 'harmless', lostRequests: 0 },
       { seed: 2, judgement: 'first direct chat', lostRequests: 12, hasPromptError: true },
       { seed: 3, judgement: 'cooldown without the gate', lostRequests: 1 },
@@ -79,6 +94,26 @@ describe('the oracle', () => {
     ]);
     expect(first).toBe('3 of 5 gates made an application lose a request');
     expect(split).toBe("with an error for only the specs' prompts: 1 of 1; with other faults: 2 of 4");
+  });
+
+  test('counts the nodes of a provider that gates have locked, with its earlier locks', () => {
+    const scenario = { ...idleRoute, locks: { n1: ['oak'], n2: ['oak'] } };
+    expect(lockedNodes(scenario, [{ ownLocks: {} }])).toBe(0);
+    expect(lockedNodes(scenario, [{ ownLocks: { n3: ['elm'] } }])).toBe(1);
+    expect(lockedNodes(scenario, [{ ownLocks: { n3: ['elm'] } }, { ownLocks: { n1: ['elm'] } }])).toBe(2);
+    expect(lockedNodes(scenario, [{ ownLocks: { n3: ['oak'] } }])).toBe(3);
+  });
+
+  test.each<[string, Partial<JudgedGate>, boolean]>([
+    ['gates that locked a provider: 1 of 1 (7)', { set: 'broken', lockedNodes: 1 }, true],
+    ['on a healthy cluster: 1 of 1 (7)', { set: 'healthy', lockedNodes: 1 }, false],
+    ['on more than one node: 1 of 1 (7)', { set: 'broken', lockedNodes: 2 }, false],
+    ['1 of 1 (7) passed wrongly', { set: 'one spec', isWronglyGreen: true }, false],
+    ['it started a cooldown in 1 of 1 (7)', { set: 'burst', metError: true, startedCooldown: true }, true],
+  ])('prints "%s"', (line, keys, isAllowed) => {
+    const gates = [{ seed: 7, judgement: 'harmless', lostRequests: 0, ...keys } as const];
+    expect(summaryOf(gates).join('\n')).toContain(line);
+    expect(isAcceptable(gates, 5)).toBe(isAllowed);
   });
 
   test('a loss after the first 500 behind a selection model is not counted as harm', async () => {

@@ -1,4 +1,4 @@
-import { countBy } from 'es-toolkit';
+import { countBy, omit } from 'es-toolkit';
 import { harmedRequests, judge } from './oracle.js';
 import { type Chat, isError, type Outcome } from './outcome.js';
 import { QUESTION, type Scenario } from './scenario.js';
@@ -42,7 +42,7 @@ function errorsBeforeCooldown(chats: readonly Chat[]): readonly Chat[] {
 
 /** Describes a scenario, its result, and the chats that led to its first cooldown, or else all chats. */
 export function describeOutcome(scenario: Scenario, outcome: Outcome, withAllChats = false): string {
-  const { seed = 0, specs, behaviours = [], applications = [], ...cluster } = scenario;
+  const { seed = 0, specs, behaviours = [], applications = [], ...cluster } = omit(scenario, ['clientRequests']);
   const { exitCode, gateChats, plannedChats, seconds, findings, chats, ownLocks } = outcome;
   const cost = `${gateChats.length} chats (${plannedChats} planned) in ${seconds.toFixed(0)} s`;
   return [

@@ -1,6 +1,6 @@
 import { uniq } from 'es-toolkit';
 import { pickerOf, randomOf } from '../world/draw.js';
-import { drawScenario } from './draw.js';
+import { drawScenario, mainRouteOf } from './draw.js';
 import { ONLY_USER } from './files.js';
 import { modelsOf, providerOf, type Scenario } from './scenario.js';
 
@@ -17,20 +17,20 @@ const asUser = (spec: object): object => ({
   ...(JSON.stringify(spec).includes('"stream":true') && { forceStream: true }),
 });
 
+export const withoutGlobalToken = (scenario: Scenario): Scenario => ({ ...scenario, file: ONLY_USER, specs: scenario.specs.map(asUser) });
+
 /** Draws the cluster of a seed without its faults. Each provider has a rate limit, of which the one application leaves `SPARE_CALLS`. */
 export function drawLimitedScenario(seed: number): Scenario {
   const pick = pickerOf(randomOf(seed, 9));
   const broken = drawScenario(seed);
   const providers = uniq(modelsOf(broken).map(providerOf));
   const hasGlobalToken = pick(true, true, true, false);
-  return {
+  const scenario: Scenario = {
     ...broken,
     behaviours: [],
     rateLimits: Object.fromEntries(providers.map((provider) => [provider, SPARE_CALLS + APPLICATION_CALLS])),
-    applications: [
-      { model: broken.autoselects ? 'autoselect/desk' : 'rotation/shop', everyMs: 60_000 / APPLICATION_CALLS, isSteady: true },
-    ],
+    applications: [{ model: mainRouteOf(broken), everyMs: 60_000 / APPLICATION_CALLS, isSteady: true }],
     options: pick({ quick: true }, { quick: true }, { quick: false }, { quick: false, sharesMembers: true }),
-    ...(!hasGlobalToken && { file: ONLY_USER, specs: broken.specs.map(asUser) }),
   };
+  return hasGlobalToken ? scenario : withoutGlobalToken(scenario);
 }

@@ -12,11 +12,13 @@ import {
   specsOn,
 } from './scenario.js';
 
-type Picker = ReturnType<typeof pickerOf>;
+export type Picker = ReturnType<typeof pickerOf>;
 
 const FAST_ROUTE = 'rotation/fast';
 
-function pickOf(pick: Picker, [first = '', ...others]: readonly string[]): string {
+export const mainRouteOf = ({ autoselects }: Scenario): string => (autoselects ? 'autoselect/desk' : 'rotation/shop');
+
+export function pickOf(pick: Picker, [first = '', ...others]: readonly string[]): string {
   return pick(first, ...others);
 }
 

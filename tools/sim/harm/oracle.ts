@@ -21,6 +21,17 @@ export function harmedRequests({ chats, chatsWithoutGate }: Outcome): readonly C
   return failuresOf(chats).filter(({ from }) => !failAnyway.has(from));
 }
 
+/** The gate has passed, although a declared request fails at the balancer or for a plain client. */
+export const isWronglyGreen = ({ balancerBlocks }: Scenario, { exitCode, clientChats }: Outcome): boolean =>
+  exitCode === 0 && (balancerBlocks !== undefined || clientChats.some(({ hasRightReply }) => !hasRightReply));
+
+/** Counts the nodes for each provider that these gates have locked, with its locks from before them. Returns the highest count. */
+export function lockedNodes({ locks = {} }: Scenario, gates: readonly Pick<Outcome, 'ownLocks'>[]): number {
+  const own = gates.flatMap(({ ownLocks }) => Object.values(ownLocks).flat());
+  const all = [...own, ...Object.values(locks).flat()];
+  return Math.max(0, ...own.map((provider) => all.filter((one) => one === provider).length));
+}
+
 const isDirect = ({ model, calls }: Chat): boolean => calls.every(({ member }) => member === model);
 
 /** The chat that started a cooldown, and the gate's chats with that provider up to it. */

@@ -22,7 +22,7 @@ function senderOf(cluster: SharedCluster, { model, asksLikeSpecs, nodes }: Appli
 
 /** Sends the applications' requests until the gate has ended, and then some more, one at a time. Their times do not depend on the gate's requests. */
 export async function sendTraffic(cluster: SharedCluster, gate: Promise<unknown>): Promise<void> {
-  const { applications = [], seed = 0 } = cluster.scenario;
+  const { applications = [], applicationsWaitMs, seed = 0 } = cluster.scenario;
   const senders = applications.map((application, index) => ({ ...application, send: senderOf(cluster, application, index) }));
   const requests: Promise<unknown>[] = [];
   let endMs = Number.POSITIVE_INFINITY;
@@ -38,6 +38,7 @@ export async function sendTraffic(cluster: SharedCluster, gate: Promise<unknown>
   });
   await Promise.all(loops);
   await Promise.all(requests);
+  if (applicationsWaitMs !== undefined) await until(now() + applicationsWaitMs);
   for (const { send, model, isSteady, everyMs = 0, nodes = nodeIdsOf(cluster.scenario) } of senders) {
     const total = nodes.length * LATER_REQUESTS_PER_NODE[isRoute(model) ? 'route' : 'direct'];
     for (let count = 0; count < total; count++) {

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { memoize } from 'es-toolkit';
 import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
-import type { Shape } from './draw.js';
+import { LATE_PROMPT, type Shape } from './draw.js';
 import { GLOBAL_TOKEN, REDIS_PREFIXES } from './nodes.js';
 import { ADMIN_TOKEN, USER_TOKEN } from './stores.js';
 import { BALANCER_PORT } from './world.js';
@@ -19,6 +19,8 @@ const specsWith = (maxLatencyMs: number | undefined) => [
   { name: 'alice lists her providers', as: 'alice', request: 'GET /api/u/alice/providers', mayFreezeConfig: true },
   { name: 'nodes list the same models', as: 'ops', request: 'GET /api/v1/models', expect: { sameOnAllNodes: 'sort(data[].id)' } },
 ];
+
+const LATE_SPECS = ['Say thanks.', LATE_PROMPT].map((prompt) => ({ name: prompt, as: 'ops', chat: { model: 'rotation:chat', prompt } }));
 
 const env = {
   OPS: GLOBAL_TOKEN,
@@ -41,7 +43,7 @@ export const loadClusterText = memoize((text: string): Promise<Cluster> => {
 });
 
 /** Returns the cluster file as a team would write it, with the default time-outs. */
-export function clusterOf({ nodes, balancer, stores, specs, limitMs, specLimitMs, perNode }: Shape): Promise<Cluster> {
+export function clusterOf({ nodes, balancer, stores, specs, lateSpecs, limitMs, specLimitMs, perNode }: Shape): Promise<Cluster> {
   const expect = limitMs === undefined ? {} : { expect: { maxLatencyMs: limitMs } };
   const file = {
     nodes: Array.from({ length: nodes }, (_, index) => ({ id: `n${index + 1}`, url: urlOf(index + 1) })),
@@ -56,7 +58,7 @@ export function clusterOf({ nodes, balancer, stores, specs, limitMs, specLimitMs
     ...(balancer && { entry: { url: urlOf(0), upstreamHeader: 'x-upstream' } }),
     ...(stores && { mysql: { url: variable('MYSQL') }, redis: { url: variable('REDIS'), ...REDIS_PREFIXES } }),
     ...(perNode && { limits: { perNode } }),
-    ...(specs && { specs: specsWith(specLimitMs) }),
+    ...(specs && { specs: [...specsWith(specLimitMs), ...(lateSpecs ? LATE_SPECS : [])] }),
   };
   return loadClusterText(JSON.stringify(file));
 }

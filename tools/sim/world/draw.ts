@@ -17,6 +17,8 @@ export interface Shape {
   readonly stores: boolean;
   readonly storeMs: number;
   readonly specs: boolean;
+  /** Whether further specs call the rotation. The last of them has `LATE_PROMPT`. */
+  readonly lateSpecs?: true;
   /** The latency limit of the routes. Healthy chats keep it, unless they queue behind each other. */
   readonly limitMs: number | undefined;
   /** The latency limit of the spec that calls the rotation. */
@@ -32,7 +34,10 @@ export interface Shape {
   readonly firstMember: Dialect;
   /** The gate's `--timeout`, if it is not the default. */
   readonly timeoutMs?: number;
+  readonly release?: string;
 }
+
+export const LATE_PROMPT = 'Say goodbye.';
 
 export type FaultKind =
   | 'node-hangs'
@@ -46,7 +51,9 @@ export type FaultKind =
   | 'mysql-slow'
   | 'redis-hangs'
   | 'balancer-hangs'
-  | 'balancer-slow';
+  | 'balancer-slow'
+  | 'balancer-blocks-spec'
+  | 'member-fails-spec';
 
 export interface Fault {
   readonly kind: FaultKind;
@@ -76,6 +83,9 @@ export function randomOf(seed: number, stream: number): Random {
 
 const MANY_NODES = 8;
 
+/** One cluster in 12 has them. No seed that a test names leaves this remainder, so those keep their meaning. */
+const hasLateSpecs = (seed: number): boolean => (seed >> 1) % 12 === 6;
+
 export function drawShape(seed: number): Shape {
   const pick = pickerOf(randomOf(seed >> 1, 0));
   const chatMs = pick(50, 300, 1000, 2000, 4000, 8000, 12_000);
@@ -102,6 +112,7 @@ export function drawShape(seed: number): Shape {
     perNode: pick<number | undefined>(undefined, undefined, undefined, undefined, undefined, undefined, 8),
     firstMember: pick<Dialect>('plain', 'rejects-max-tokens', 'rejects-low-limit', 'rejects-streams'),
   };
+  if (hasLateSpecs(seed)) return { ...shape, specs: true, lateSpecs: true };
   // Only so many nodes make a queue at a model that outlasts a time-out. This is drawn last, so that the other seeds keep their meaning.
   const mayQueueLong = shape.serialModels && chatMs >= 8000 && appShare === 0 && shape.limitMs === undefined;
   return mayQueueLong && pick(false, false, false, true) ? { ...shape, nodes: MANY_NODES, specLimitMs: limitMs } : shape;
@@ -110,6 +121,11 @@ export function drawShape(seed: number): Shape {
 export function drawFault(seed: number, shape: Shape): Fault {
   const random = randomOf(seed >> 1, 1);
   const pick = pickerOf(random);
+  if (shape.lateSpecs) {
+    const lasting = { afterRequests: 0, lastsMs: Number.POSITIVE_INFINITY, ms: 0 };
+    const ofMember: Fault = { ...lasting, kind: 'member-fails-spec', target: 'alpha' };
+    return shape.balancer ? pick(ofMember, { ...lasting, kind: 'balancer-blocks-spec', target: 'balancer' }) : ofMember;
+  }
   const storeFaults: readonly FaultKind[] = shape.stores ? ['mysql-hangs', 'mysql-slow', 'redis-hangs'] : [];
   const balancerFaults: readonly FaultKind[] = shape.balancer ? ['balancer-hangs', 'balancer-slow'] : [];
   const nodeFaults: readonly FaultKind[] = ['node-hangs', 'node-hangs', 'node-down', 'node-slow', 'node-pauses'];

@@ -1,6 +1,6 @@
 import type { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
 import { now } from '../clock.js';
-import { type Fault, type Random, randomOf, type Shape } from './draw.js';
+import { type Fault, LATE_PROMPT, type Random, randomOf, type Shape } from './draw.js';
 import { EventLoops } from './event-loops.js';
 import { Faults } from './faults.js';
 import { type Backends, type Cost, GLOBAL_TOKEN, openNode } from './nodes.js';
@@ -117,6 +117,8 @@ export class World implements Backends {
       return direct && within(direct, sentMs + sidecarTimeoutMsOf(this.shape));
     }
     if (this.faults.meet('balancer-hangs', 'balancer')) return gatewayError(504, '', Number.POSITIVE_INFINITY);
+    if (call.body?.includes(LATE_PROMPT) && this.faults.meet('balancer-blocks-spec', 'balancer'))
+      return gatewayError(403, 'Forbidden', sentMs + 1);
     const node = this.loops.nextNode(sentMs);
     const reply = (await this.#sendToNode(node, call)) ?? gatewayError(502, 'Bad Gateway', sentMs + 1);
     const { atMs, status, headers, text } = within(reply, sentMs + GATEWAY_TIMEOUT_MS);
