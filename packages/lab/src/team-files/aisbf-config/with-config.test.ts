@@ -265,3 +265,15 @@ describe('the switches and limits of 0.100.0', () => {
     expect(ignored(spec)).toEqual([expect.stringMatching(/ignores "enabled" on an inner route.*: a in main, rotation in main\.$/)]);
   });
 });
+
+test.each([
+  ['false', '0.100.0', 'last_resort of a in main, privacy of a/fast in main, enabled of auth in aisbf.json, enabled of mcp in aisbf.json.'],
+  ['No', '0.99.87', 'privacy of a/fast in main, enabled of auth in aisbf.json, enabled of mcp in aisbf.json.'],
+  ['true', '0.100.0', undefined],
+  [false, '0.100.0', undefined],
+])('the switches with the value %j that %s takes for true are: %s', (value, release, named) => {
+  const rotations = rotation({ last_resort: value, models: [{ name: 'fast', weight: 1, privacy: value }] });
+  const aisbf = { auth: { enabled: value }, mcp: { enabled: value }, batching: { enabled: value } };
+  const { config } = withConfig(labSpec({ nodes: 1, release }), folderWith({ rotations, aisbf }));
+  expect(config?.notes.find((note) => note.includes('any text for true'))?.split(': ')[1]).toBe(named);
+});

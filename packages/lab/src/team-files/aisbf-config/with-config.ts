@@ -12,6 +12,7 @@ import { hasDoubledPath } from './endpoint-paths.js';
 import { ignoredKeyNotes } from './ignored-keys.js';
 import { labCopy, type ProviderAddress } from './lab-copy.js';
 import type { WrittenFiles } from './loader-rules.js';
+import { quotedSwitchNotes } from './quoted-switches.js';
 import { readFolder } from './read-folder.js';
 import { modelsOf } from './release-models.js';
 import { calledMembers } from './route-members.js';
@@ -125,7 +126,13 @@ export function withConfig(spec: LabSpec, config: LabConfig, { nodeKind = 'fake'
   });
   const shared = copyOf(written.shared);
   const byNode = mapValues(written.byNode, (files) => copyOf(files));
-  const notes = uniq(folders.flatMap((files) => [...configNotes(files, copyOf(files)), ...ignoredKeyNotes(spec, files, copyOf(files))]));
+  const notes = uniq(
+    folders.flatMap((files) => [
+      ...configNotes(files, copyOf(files)),
+      ...ignoredKeyNotes(spec, files, copyOf(files)),
+      ...quotedSwitchNotes(spec, files),
+    ]),
+  );
   return {
     ...spec,
     providers: specProviders(shared, byNode),
