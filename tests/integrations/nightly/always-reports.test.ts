@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { aWorkspace, inChildProcess, type inThisProcess } from '../../cli/command-line.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { CLOSED_URL } from '../../support/closed-url.js';
 import { startReceivers } from './receivers.js';
 
 const TOOL = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-check.js');
@@ -11,6 +12,13 @@ const GREEN = '- { name: root, request: GET / }\n';
 const RED = '- { name: root, request: GET /, expect: { status: 201 } }\n';
 const FINDING = { kind: 'new', title: 'Spec "root" fails' };
 const STORAGE_ALERT = { kind: 'new', title: 'The run could not store its results' };
+const CLOSED_BUCKET = {
+  AWS_ENDPOINT_URL_S3: CLOSED_URL,
+  AWS_REGION: 'us-east-1',
+  AWS_ACCESS_KEY_ID: 'made-up',
+  AWS_SECRET_ACCESS_KEY: 'made-up',
+  AWS_EC2_METADATA_DISABLED: 'true',
+};
 
 /** No file can grow beyond 512 bytes, as on a disk that fills up during the run. */
 const onFullDisk: typeof inThisProcess = async (words, cwd, env) => {
@@ -28,7 +36,12 @@ async function aNightlyJob(runner?: typeof inThisProcess) {
   async function run(specs: string, words: readonly string[], moreLines = '') {
     await workspace.write('a.yaml', specs);
     await workspace.write('aisbf-check.yaml', `${tinyClusterFile([node])}${moreLines}specs: [a.yaml]\n${notify}`);
-    const output = await workspace.runWith({ HOOK: receivers.url, PROBE: 'token-of-probe' }, ...words, '--check', 'specs');
+    const output = await workspace.runWith(
+      { HOOK: receivers.url, PROBE: 'token-of-probe', ...CLOSED_BUCKET },
+      ...words,
+      '--check',
+      'specs',
+    );
     return { ...output, alerts: receivers.received.splice(0).map(({ body }): unknown => JSON.parse(body)) };
   }
   const night = (specs: string, ...words: readonly string[]) => run(specs, ['nightly', ...words]);
@@ -88,6 +101,16 @@ test('a disk that fills up during the run stops neither the verdict nor the aler
     alerts: [{ ...FINDING, problems: problemsWith('Failed to write the run record', 'history', 'HTML') }],
   });
   expect(await readdir(path('reports'))).not.toContain('history.sqlite.lock');
+});
+
+test.each([['nightly'], ['fleet', 'fleet.yaml']])('a failed upload of %s sends an alert, after those about findings', async (...words) => {
+  const { run } = await aNightlyJob(inChildProcess);
+  const { exitCode, alerts } = await run(RED, [...words, '--upload', 's3://records/nights']);
+  expect(alerts).toMatchObject([
+    { title: expect.stringContaining(FINDING.title) },
+    { ...STORAGE_ALERT, problems: problemsWith('Failed to send 1 run record to s3://records/nights/') },
+  ]);
+  expect(exitCode).toBe(1);
 });
 
 test('runs that overwrite one record file all reach the history', async () => {

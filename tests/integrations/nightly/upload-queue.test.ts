@@ -11,6 +11,6 @@ test('a record stays queued if a credentials file is missing, but a deleted reco
   const files = [await workspace.write('kept.ndjson', '{}'), 'deleted.ndjson'];
   const bucket = { put: () => access(join(workspace.folder, 'web-identity-token')) };
   const upload = { folder: workspace.folder, files, location: { bucket: 'records', prefix: '' } };
-  await uploadRecords(upload, bucket, store, { stderr: { write: () => true } });
+  await uploadRecords(upload, bucket, store, { stderr: { write: () => true } }, () => undefined);
   expect(store.uploads('s3://records/')).toEqual(['kept.ndjson']);
 });
