@@ -21,7 +21,7 @@ it('reports a release bug in 12 of 50 clusters once, with their names', async ()
       from: at <= 12 ? '0.99.92-as-released' : at % 10 === 0 ? '0.99.87-n3-on-another-database' : '0.99.87-healthy',
     })),
   );
-  const { exitCode, stdout } = await workspace.run('fleet', '--from', 'records');
+  const { exitCode, stdout } = await workspace.run('fleet', '--from', 'records', '--max-age', '36500d');
   expect(exitCode).toBe(1);
   expect(stdout.split('\n').filter((line) => / (?:FAIL|PASS) /.test(line))).toHaveLength(50);
   expect(stdout).toMatch(/ shop-1 +FAIL .* \d{4}-\d\d-\d\d /);
@@ -33,4 +33,16 @@ it('reports a release bug in 12 of 50 clusters once, with their names', async ()
   );
   expect(second).toMatch(/^ERROR {2}n3 does not use the shared database\n +clusters +4 of 50: shop-20, shop-30, shop-40, shop-50\n/);
   expect(stdout).toMatch(/\nFAIL {2}50 clusters: 16 fail, 34 passed; 2 causes$/);
+});
+
+it('gives no result for a cluster whose record is too old, unless it failed in that record', async () => {
+  const folder = join(workspace.folder, 'old');
+  await mkdir(folder);
+  await copyRecords(folder, [{ name: 'green', from: '0.99.87-healthy' }]);
+  const green = await workspace.run('fleet', '--from', 'old', '--max-age', '1d');
+  expect(green).toMatchObject({ exitCode: 2, stdout: expect.stringMatching(/green +INCONCLUSIVE .* older than 1 day \(--max-age\)/) });
+  await copyRecords(folder, [{ name: 'red', from: '0.99.87-n3-on-another-database' }]);
+  const { exitCode, stdout } = await workspace.run('fleet', '--from', 'old');
+  expect(stdout).toMatch(/red +FAIL .* #1 its latest record is older than 8 days.*n3 does not use the shared database/s);
+  expect(exitCode).toBe(1);
 });

@@ -20,6 +20,8 @@ export interface FleetOptions extends UploadOptions {
   readonly timeout?: number;
   /** A local folder or S3 location with run records, which are evaluated instead of probing. */
   readonly from?: string;
+  /** The days for which a record of `from` gives its cluster a result. */
+  readonly maxAge: number;
   readonly json?: true;
   readonly report?: readonly FleetReport[];
 }

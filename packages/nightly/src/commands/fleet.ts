@@ -1,10 +1,13 @@
 import { allowances, type CommandKit, list, parseDuration, proxyOption } from 'aisbf-check/commands';
 import type { Command } from 'commander';
+import { daysParser } from './days-option.js';
 import { FLEET_REPORT_FORMATS, type FleetOptions, type FleetReport } from './fleet-options.js';
 import { uploadOption } from './upload-option.js';
 
 /** The default number of clusters that run at once. Runs mostly wait for responses, but evaluating them is CPU-bound. */
 const DEFAULT_JOBS = 4;
+/** A cluster that is tested once a week still has a result. */
+const DEFAULT_MAX_AGE_DAYS = 8;
 
 export function fleetCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
   const parseJobs = (text: string): number => {
@@ -33,6 +36,12 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
     .option('--skip <ids>', 'all checks except these', list)
     .option('--timeout <duration>', 'end the run of a cluster after 90s, 5m, 1h (default: by its plan, at least 5m)', parseDuration)
     .option('--from <folder>', 'send no probe: judge the latest run record of each cluster in this folder, or in s3://BUCKET/PREFIX')
+    .option(
+      '--max-age <days>',
+      'with --from: a cluster whose record is older has no result',
+      daysParser({ InvalidArgumentError }),
+      DEFAULT_MAX_AGE_DAYS,
+    )
     .addOption(
       new Option('--fail-on <severity>', 'lowest severity that makes the command exit 1').choices(['error', 'warning']).default('error'),
     )

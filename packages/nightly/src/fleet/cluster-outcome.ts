@@ -9,6 +9,8 @@ export interface ClusterOutcome {
   readonly run?: ClusterRun;
   /** Why it could not be run. */
   readonly failure?: string;
+  /** Why its run, which was read from a record, is too old to pass the cluster. */
+  readonly staleness?: string;
 }
 
 export interface ClusterRun {

@@ -46,11 +46,12 @@ async function bucketOf(nights: readonly Night[]) {
   return { folder, downloads, bucket, fetched };
 }
 
+const LONG_AGO = new Date(0);
 const MEMBERS = [{ name: 'shop', addresses: ['shop.test:17765'] }];
 
-async function chosenFrom(runs: readonly StoredRun[], members?: typeof MEMBERS) {
+async function chosenFrom(runs: readonly StoredRun[], members?: typeof MEMBERS, since = LONG_AGO) {
   const clusters = members ?? uniq(runs.map(({ name }) => name)).map((name) => ({ name, addresses: [] }));
-  const chosen = await Promise.all(clusters.map(({ name, addresses }) => latestRun(runs, name, addresses)));
+  const chosen = await Promise.all(clusters.map(({ name, addresses }) => latestRun(runs, name, addresses, since)));
   return chosen.map((run) => `${run?.name} ${run?.at}`).toSorted();
 }
 
@@ -66,18 +67,30 @@ test.each<[string, readonly Night[], number, typeof MEMBERS?]>([
   ['a name that the user chose', [{}, { file: 'latest.ndjson' }], 2],
 ])('a bucket with %s gives the runs that a folder gives', async (_, nights, expectedDownloads, members) => {
   const { folder, downloads, bucket, fetched } = await bucketOf(nights);
-  const downloaded = await downloadLatestRuns(bucket, downloads, members);
+  const downloaded = await downloadLatestRuns(bucket, downloads, LONG_AGO, members);
   expect(await chosenFrom(downloaded, members)).toEqual(await chosenFrom(await storedRunsIn(folder), members));
+  expect(fetched).toHaveLength(expectedDownloads);
+});
+
+test.each([
+  ['the full run within the age', '2026-01-15', '2026-02-01', 3],
+  ['the latest quick run if the full one is older', '2026-02-15', '2026-04-01', 3],
+  ['the latest run if all are older', '2026-06-01', '2026-04-01', 1],
+])('a folder and a bucket give %s', async (_, oldest, chosen, expectedDownloads) => {
+  const { folder, downloads, bucket, fetched } = await bucketOf([{}, {}, { fields: { quick: true } }, { fields: { quick: true } }]);
+  const since = new Date(oldest);
+  for (const runs of [await storedRunsIn(folder), await downloadLatestRuns(bucket, downloads, since)])
+    expect(await chosenFrom(runs, undefined, since)).toEqual([expect.stringContaining(chosen)]);
   expect(fetched).toHaveLength(expectedDownloads);
 });
 
 test('a record is downloaded again only if its copy is not whole, or if each run uses its name', async () => {
   const { folder, downloads, bucket, fetched } = await bucketOf([{ name: 'cut' }, { name: 'whole' }, { file: 'latest.ndjson' }]);
-  await downloadLatestRuns(bucket, downloads);
+  await downloadLatestRuns(bucket, downloads, LONG_AGO);
   const cut = fetched.splice(0).find((name) => name.startsWith('cut')) ?? '';
   await writeFile(join(downloads, cut), '{"type":');
   await write(folder, [{ file: 'latest.ndjson' }]);
   await write(downloads, [{ name: 'no-longer-in-the-bucket' }]);
-  expect(await chosenFrom(await downloadLatestRuns(bucket, downloads))).toEqual(await chosenFrom(await storedRunsIn(folder)));
+  expect(await chosenFrom(await downloadLatestRuns(bucket, downloads, LONG_AGO))).toEqual(await chosenFrom(await storedRunsIn(folder)));
   expect(fetched.toSorted()).toEqual([cut, 'latest.ndjson']);
 });

@@ -4,7 +4,7 @@ import { basename, join, win32 } from 'node:path';
 import { isRecordFileName } from 'aisbf-check/commands';
 import { groupBy, orderBy } from 'es-toolkit';
 import type { BucketFile, S3Bucket } from '../storage/s3-bucket.js';
-import { isFullRun, latestRun, overlap, type StoredRun, storedRunAt } from './latest-records.js';
+import { isFullRun, isOlderThan, latestRun, overlap, type StoredRun, storedRunAt } from './latest-records.js';
 import type { FleetMember } from './load-fleet.js';
 
 type Member = Pick<FleetMember, 'name' | 'addresses'>;
@@ -34,7 +34,12 @@ async function download(bucket: S3Bucket, { name, size }: BucketFile, path: stri
 }
 
 /** Whether the older records of a run's group can no longer change the report. `runs` has the group's runs up to this one. */
-async function endsSearch(run: StoredRun, runs: readonly StoredRun[], members: readonly Member[] | undefined): Promise<boolean> {
+async function endsSearch(
+  run: StoredRun,
+  runs: readonly StoredRun[],
+  since: Date,
+  members: readonly Member[] | undefined,
+): Promise<boolean> {
   const file = basename(run.path);
   if (!isRecordFileName(run.name, file)) return false;
   // A file name keeps only some characters of a cluster's name. Without a fleet file, any older record may then be of another cluster.
@@ -43,15 +48,23 @@ async function endsSearch(run: StoredRun, runs: readonly StoredRun[], members: r
   if (wanted === undefined) return true;
   const { name, addresses = [] } = wanted;
   const isOfCluster = addresses.length === 0 ? !run.isOfLab : overlap(run.addresses, addresses);
-  return isOfCluster && (await isFullRun(run)) && (await latestRun(runs, name, addresses)) === run;
+  if (!isOfCluster || run.isReplay) return false;
+  const chosen = await latestRun(runs, name, addresses, since);
+  return isOlderThan(run, since) ? chosen !== undefined : chosen === run && (await isFullRun(run));
 }
 
 /**
  * Downloads the records of each cluster, back to the one that a report would choose from all of them. Files of earlier downloads count only
  * while the bucket has them.
+ * @param since no full run before this time is preferred to a later run
  * @param members the clusters of the fleet file; the default is every cluster
  */
-export async function downloadLatestRuns(bucket: S3Bucket, folder: string, members?: readonly Member[]): Promise<readonly StoredRun[]> {
+export async function downloadLatestRuns(
+  bucket: S3Bucket,
+  folder: string,
+  since: Date,
+  members?: readonly Member[],
+): Promise<readonly StoredRun[]> {
   const all: StoredRun[] = [];
   for (const group of groupsOf(await bucket.list())) {
     const runs: StoredRun[] = [];
@@ -61,7 +74,7 @@ export async function downloadLatestRuns(bucket: S3Bucket, folder: string, membe
       const run = await storedRunAt(path);
       if (run === undefined) continue;
       runs.push(run);
-      if (await endsSearch(run, runs, members)) break;
+      if (await endsSearch(run, runs, since, members)) break;
     }
     all.push(...runs);
   }

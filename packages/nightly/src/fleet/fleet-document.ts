@@ -5,14 +5,15 @@ import type { ClusterRow, FleetCause, FleetDocument } from './fleet-document-sch
 /** The overall results that a cluster can have, worst first. */
 const VERDICTS = ['fail', 'not-run', 'unknown', 'warn', 'pass'] as const;
 
-function rowOf({ cluster, labels, run, failure }: ClusterOutcome, causes: readonly FleetCause[]): ClusterRow {
+function rowOf({ cluster, labels, run, failure, staleness }: ClusterOutcome, causes: readonly FleetCause[]): ClusterRow {
   const causeIndexes = causes.flatMap(({ clusters }, index) => (clusters.some((one) => one.cluster === cluster) ? [index] : []));
   if (run === undefined)
     return { cluster, labels, verdict: 'not-run', reason: failure ?? 'it has no run', causes: causeIndexes, at: null, record: null };
   const { document, summary } = run;
   const [inconclusive] = document.inconclusive;
-  const reason = inconclusive === undefined ? null : `${inconclusive.check}: ${inconclusive.reason}`;
-  return { cluster, labels, verdict: document.verdict, reason, causes: causeIndexes, at: summary.at, record: document.record };
+  const reason = staleness ?? (inconclusive === undefined ? null : `${inconclusive.check}: ${inconclusive.reason}`);
+  const verdict = staleness === undefined || document.verdict === 'fail' ? document.verdict : 'unknown';
+  return { cluster, labels, verdict, reason, causes: causeIndexes, at: summary.at, record: document.record };
 }
 
 function overallVerdict(rows: readonly ClusterRow[]): Pick<FleetDocument, 'verdict' | 'exitCode'> {

@@ -59,18 +59,25 @@ export async function isFullRun({ path, isNarrowed, isReplay, isOfShards }: Stor
   return !isNarrowed && !isReplay && (!isOfShards || (await readRecord(path)).merged !== undefined);
 }
 
+export const isOlderThan = ({ at }: StoredRun, since: Date): boolean => new Date(at) < since;
+
 /**
- * Returns a cluster's latest unfiltered run, or else its latest filtered run or shard. Replays are ignored.
+ * Returns a cluster's latest unfiltered run that is not older than `since`, or else its latest run or shard. Replays are ignored.
  *
  * @param addresses the cluster's addresses; empty if they are unknown
  */
-export async function latestRun(runs: readonly StoredRun[], name: string, addresses: readonly string[]): Promise<StoredRun | undefined> {
+export async function latestRun(
+  runs: readonly StoredRun[],
+  name: string,
+  addresses: readonly string[],
+  since: Date,
+): Promise<StoredRun | undefined> {
   const latestFirst = orderBy(
     runs.filter((run) => run.name === name),
     ['at'],
     ['desc'],
   );
   const candidates = runsOfCluster(latestFirst, addresses).filter(({ isReplay }) => !isReplay);
-  for (const run of candidates) if (await isFullRun(run)) return run;
+  for (const run of candidates) if (!isOlderThan(run, since) && (await isFullRun(run))) return run;
   return candidates[0];
 }
