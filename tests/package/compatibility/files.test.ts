@@ -1,4 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { globSync } from 'tinyglobby';
@@ -9,6 +11,7 @@ import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
 import { exitCodeOf } from '../../../packages/lab/src/uses/drill/report.js';
 import { labFrom, labOnFiles, readSpecs } from '../../../packages/lab/src/uses/reproduce/index.js';
 import { readScenario } from '../../../packages/lab/src/uses/scenarios/scenario-file.js';
+import { updateFolder } from '../../../packages/lab/src/uses/write-specs/spec-folder.js';
 
 const RELEASED = join(import.meta.dirname, '../../../fixtures/released');
 const SUITES = join(RELEASED, '6247466b/suites');
@@ -65,10 +68,20 @@ test.each(globSync('*/written/*/regression.json', { cwd: RELEASED }))('%s opens 
   expect(shape?.spec.specs?.[0]).toMatchObject({ name: expect.any(String) });
 });
 
-test('the project that init of 69f36934 wrote loads with its spec and its routes', async () => {
+test('the project that init of cce5e7f0 wrote loads with its spec and its routes', async () => {
   const env = { AISBF_TOKEN_OPS: 'token-of-ops', AISBF_TOKEN_HELPBOT: 'token-of-helpbot' };
-  expect(await loadCluster(join(RELEASED, '69f36934/written/init/aisbf-check.yaml'), env)).toMatchObject({
+  expect(await loadCluster(join(RELEASED, 'cce5e7f0/written/init/aisbf-check.yaml'), env)).toMatchObject({
     specs: [{ name: 'the node serves its index' }],
     routes: [{ model: 'rotation/smart' }, { model: 'rotation/support' }],
   });
+});
+
+test('the specs that --write-specs of cce5e7f0 wrote load, and count as unedited', async () => {
+  const written = join(RELEASED, 'cce5e7f0/written/write-specs');
+  const env = { AISBF_TOKEN_OPS: 'token-of-ops', AISBF_TOKEN_HELPBOT: 'token-of-helpbot' };
+  const { specs = [] } = await loadCluster(join(written, 'aisbf-check.yaml'), env);
+  expect(specs.map(({ steps }) => steps[0]?.action)).toMatchObject([{ model: 'rotation/smart' }, { model: 'rotation/support' }]);
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'aisbf-check-written-'));
+  await cp(join(written, 'specs/app'), copy.path, { recursive: true });
+  expect(await updateFolder(copy.path, [], new Set())).toMatchObject({ kept: [], deleted: [expect.any(String), expect.any(String)] });
 });

@@ -30,6 +30,7 @@ test.each([
   'df569f8e',
   '15449fc5',
   '69f36934',
+  'cce5e7f0',
 ])('a history written by %s opens with all its findings', (commit) => {
   const file = join(folder, 'history.sqlite');
   copyFileSync(join(RELEASED, commit, 'history/history.sqlite'), file);
