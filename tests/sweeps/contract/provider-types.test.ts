@@ -84,6 +84,13 @@ describe.each(tested.map((kind) => [kindName(kind), kind] as const))('provider t
     expect(json).toMatchObject({ choices: [{ finish_reason: 'tool_calls', message: { tool_calls: [call] } }] });
   });
 
+  it('codex turns a named function into auto only where it uses the Responses API', async () => {
+    await subject.lab.upstreams.script([]);
+    const more = { tools, tool_choice: { type: 'function', function: { name: 'get_order' } } };
+    const makesCall = async (model: string) => (await subject.chat({ model: `codex-0/${model}`, more })).text.includes('get_order');
+    expect([await makesCall('m'), await makesCall('gpt-5')]).toEqual([true, ['0.99.82', '0.99.84', '0.99.87'].includes(kind.release)]);
+  });
+
   it.runIf(isReleased)('google fails a chat with tools', async () => {
     const { status, text } = await subject.chat({ model: 'google-0/m', more: { tools } });
     expect([status, text]).toEqual([500, expect.stringContaining('function_declarations')]);
