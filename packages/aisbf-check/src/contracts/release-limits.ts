@@ -52,6 +52,23 @@ export function optionalPartsOf(body: unknown): readonly ('tools' | 'images')[] 
   return [...(chat.tools?.length ? (['tools'] as const) : []), ...(isEqual(withoutAttachments(chat), chat) ? [] : (['images'] as const))];
 }
 
+/** A node writes the completions of these types itself, and begins their ids with the type. */
+const TYPES_WITHOUT_TOOL_CHOICE: readonly string[] = ['ollama', 'google', 'kiro'];
+
+/**
+ * Returns the type of the provider that replied, if nodes may not force a call there (aisbf/providers, up to 0.100.0). For `codex`, they
+ * replace a named function with `auto` whenever they use the Responses API, which no response shows.
+ */
+export function typeWithoutForcedCall(
+  { release }: Release,
+  { completionId, listedType }: { readonly completionId?: string | undefined; readonly listedType: string | undefined },
+  namesFunction: boolean,
+): string | undefined {
+  if (release === AS_DESIGNED) return undefined;
+  if (listedType === 'codex') return namesFunction ? listedType : undefined;
+  return TYPES_WITHOUT_TOOL_CHOICE.find((type) => (listedType === undefined ? completionId?.startsWith(`${type}-`) : type === listedType));
+}
+
 /** Returns the parts of a chat that the node did not pass on, because a provider of the type `ollama` answered it. */
 export const droppedForOllama = ({ release }: Release, body: unknown, { completionId }: ChatMeaning): readonly ('tools' | 'images')[] =>
   release !== AS_DESIGNED && completionId?.startsWith('ollama-') === true ? optionalPartsOf(body) : [];

@@ -10,6 +10,10 @@ export type UnmetExpectation = {
   readonly isLate?: true;
 };
 
+/** How a reply fails the call that `tool_choice` forces. With `no-named-call`, the chat has named the function. */
+export const FORCED_CALL_DEFECTS = ['no-call', 'no-named-call', 'broken-arguments'] as const;
+export type ForcedCallDefect = (typeof FORCED_CALL_DEFECTS)[number];
+
 export interface SpecKind {
   readonly code: /* A well-formed response did not meet an expectation. */
     | 'unmet-expectation'
@@ -36,6 +40,8 @@ export interface SpecKind {
     readonly reply: string;
     /** True if `sameOnAllNodes` failed only on timestamps, in which healthy nodes differ too. */
     readonly differsOnlyInTime: boolean;
+    /** Set if the reply of a failed chat lacks the call that its `tool_choice` forces. */
+    readonly forcedCall: ForcedCallDefect;
     /** A flaky test has those of its failed attempts. */
     readonly unmetExpectations: readonly UnmetExpectation[];
     /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */

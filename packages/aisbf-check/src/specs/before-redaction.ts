@@ -5,6 +5,7 @@ import { digest } from '../model/key.js';
 import type { Response } from '../model/observation.js';
 import type { Assertion, SpecStep } from '../model/spec.js';
 import { type ExpectedOfResponse, evaluate, isOfResponse, type Observed } from './expect/evaluate.js';
+import { forcedCallDefectOf } from './expect/forced-call.js';
 import { type Evaluation, MET, mismatch, undecided, withConditions } from './expect/mismatch.js';
 import { type Variables, variablesIn } from './variables.js';
 
@@ -17,6 +18,9 @@ function outcomeOf(evaluation: Evaluation): RecordedOutcome {
   if (evaluation.kind === 'mismatch') return pick(evaluation, ['kind', 'expected', 'conditions']);
   return evaluation.kind === 'met' && evaluation.warning !== undefined ? { kind: 'met', hasWarning: true } : { kind: evaluation.kind };
 }
+
+const defectIn = ({ request, response }: Observed) =>
+  request.kind === 'http' && response.kind === 'http' ? forcedCallDefectOf(request, response) : undefined;
 
 /** Returns the real outcome of each expectation that the redacted response would decide differently. */
 export function changedOutcomes(
@@ -38,6 +42,8 @@ export function changedOutcomes(
         outcomes[index] = { ...outcome, expected: `this ${assertion.kind} expectation to be met` };
     } else if (!isEqual(outcome, redactedOutcome)) outcomes[index] = outcome;
   }
+  const defect = defectIn(real);
+  if (defect !== undefined && defect !== defectIn(redacted)) outcomes[defect] = { kind: 'mismatch', expected: 'the forced call' };
   return outcomes;
 }
 

@@ -1,6 +1,8 @@
 import { uniqBy } from 'es-toolkit';
 import { completionDetails } from '../contracts/completion-details.js';
 import type { ExchangeWithResponse } from '../contracts/exchange.js';
+import { omitUndefined } from '../model/omit-undefined.js';
+import type { ForcedCallDefect } from '../model/spec-result.js';
 import { withFields } from '../model/with-fields.js';
 import type { SpecResult } from './call-result.js';
 import { parsedOrUndefined, quote } from './expect/values.js';
@@ -30,6 +32,7 @@ export function withChatDetails(
   result: SpecResult,
   problems: readonly SpecResult[],
   exchange: ExchangeWithResponse | undefined,
+  forcedCall: ForcedCallDefect | undefined,
 ): SpecResult {
   if (result.status !== 'fail' || exchange?.request.chat === undefined || exchange.reading.meaning.code !== 'completed') return result;
   const failures = uniqBy([result, ...problems.filter(({ status }) => status === 'fail')], ({ reason }) => reason);
@@ -42,5 +45,5 @@ export function withChatDetails(
           mismatches.map(({ received }) => received),
         );
   const details = { ...(mismatches.length > 1 && { otherMismatches: mismatches.slice(1) }), ...(reply !== '' && { reply }) };
-  return { ...result, data: withFields(result.data, details) };
+  return { ...result, data: withFields(result.data, { ...details, ...omitUndefined({ forcedCall }) }) };
 }

@@ -5,7 +5,10 @@ import { droppedForOllama } from '../contracts/release-limits.js';
 import { isReleasedPath } from '../contracts/released-paths.js';
 import { sendAndJudgeChat } from '../engine/chat/judge-chat.js';
 import { servingProvidersOf } from '../engine/chat/service.js';
+import { fetchEndpoint } from '../engine/endpoint.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
+import { nodesReachedThrough } from '../engine/nodes.js';
+import { toNode } from '../engine/probes/http.js';
 import { pass } from '../engine/results.js';
 import { withoutResponse } from '../engine/without-response.js';
 import { isTimeout } from '../model/lost-connection.js';
@@ -15,10 +18,12 @@ import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { SourceLocation } from '../model/spec.js';
 import { isStatementTimeout } from '../model/statement-timeout.js';
 import { withFields } from '../model/with-fields.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluateCapture } from './expect/captures.js';
 import { isOfResponse } from './expect/evaluate.js';
+import { evaluateForcedCall, forcedCallDefectOf, recordedDefectIn } from './expect/forced-call.js';
 import { allOf, type Evaluation, MET, type Mismatch, metWithWarning, mismatch, type Undecided, undecided } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
@@ -164,10 +169,15 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   const captured = capturesOf(step, response, beforeRedaction);
   for (const capture of step.captures)
     evaluations.push({ at: capture.at, evaluation: evaluateCapture(capture, response, captured[capture.name] !== null) });
+  const isCompletion = exchange?.reading.meaning.code === 'completed';
+  const forcedCall = isCompletion ? (recordedDefectIn(beforeRedaction) ?? forcedCallDefectOf(exchange.request, exchange.http)) : undefined;
   if (exchange !== undefined) {
     evaluations.push(...(yield* judgeRejection(call, exchange)));
     const testsCalls = step.expect.some(({ kind }) => kind === 'toolCall' || kind === 'noToolCall' || kind === 'forbiddenToolCall');
-    if (!testsCalls) evaluations.push({ at: step.at, evaluation: evaluateUnexpectedCalls(exchange) });
+    if (!testsCalls) {
+      const evaluation = forcedCall && evaluateForcedCall(step, exchange, forcedCall, exchange.reading.meaning.text);
+      evaluations.push({ at: step.at, evaluation: evaluation ?? evaluateUnexpectedCalls(exchange) });
+    }
     evaluations.push({ at: step.at, evaluation: evaluateCallIds(exchange) });
   }
   // These warnings are only for a spec that passes. If it fails, its finding already mentions what the node dropped.
@@ -180,8 +190,14 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
   const broken = brokenStream(call, exchange, base);
-  const result = failure === undefined ? (broken ?? problems[0] ?? base) : withChatDetails(failure, problems, exchange);
+  const result = failure === undefined ? (broken ?? problems[0] ?? base) : withChatDetails(failure, problems, exchange, forcedCall);
   return withWarnings(withUnmetExpectations(result, spec, step, problems.concat(broken ?? []), evaluations), warnings);
+}
+
+/** Nodes drop `tool_choice` for some types of provider, so the diagnosis of a missing call needs those types. */
+function* listProviderTypes({ ctx, to }: StepCall): Judging<void> {
+  const [node] = nodesReachedThrough(ctx, to);
+  if (node !== undefined && !predatesRevision(ctx, 14)) yield* attempt(fetchEndpoint(ctx, toNode(node), 'providers'));
 }
 
 /** Sends one step of a spec to one target, and evaluates all of its expectations that need no other target. */
@@ -203,6 +219,7 @@ export function* judgeCall(call: StepCall): Judging<CallResult> {
   } else {
     result = yield* judgeResponse(call, sending.value, observation, response);
   }
+  if (result.data.forcedCall !== undefined) yield* listProviderTypes(call);
   const wasSkipped = outcome.kind === 'withheld';
   const failedProviders = request.kind === 'http' ? failedProvidersOf(request, observation) : {};
   return {

@@ -149,6 +149,14 @@ export const CLUE_ADVICE = {
     firstCheck:
       "Check whether the whole prompt reaches {answerers}. `aisbf-check reproduce --config` with the nodes' files shows what they forward.",
   },
+  'choice-dropped': {
+    firstCheck:
+      'Nodes drop tool_choice for this provider type. Give {answerers} an OpenAI-compatible type and endpoint, or change the members of the route.',
+  },
+  'named-choice-dropped': {
+    firstCheck:
+      'Have the application offer only that tool, and send tool_choice "required", which nodes pass on. Or give {answerers} another provider type than codex.',
+  },
   tools: droppedForOllama('tools'),
   images: droppedForOllama('images'),
   'dropped-field': {

@@ -40,12 +40,14 @@ export const mergeEqualClaims: ReviseClaims = (view, proposed) => {
   return claims;
 };
 
+const DROPPED_FIELD_VARIANTS = ['dropped-field', 'choice-dropped', 'named-choice-dropped'];
+
 function isMergeable(view: RunView, claim: Claim, kind: FactorName): boolean {
   if (!hasSuspect(claim, kind)) return false;
   if (kind !== 'spec') return true;
   // Specs usually fail for reasons of their own. They can share only two: AISBF drops a field of their requests, or has a server error.
   const hasOnlyServerErrors = serverErrorsOf(view, claim) !== undefined;
-  return claim.wording.variants.includes('dropped-field') || hasOnlyServerErrors;
+  return DROPPED_FIELD_VARIANTS.some((variant) => claim.wording.variants.includes(variant)) || hasOnlyServerErrors;
 }
 
 /** Returns the model and the error of each failed chat, or undefined unless every failure is a chat with a status of 500 or more. */

@@ -1,6 +1,7 @@
 import { droppedFields, droppedForOllama } from '../../contracts/release-limits.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { type Clue, type ExpectationKind, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
+import { forcedCallDefectIn } from './forced-calls.js';
 
 // AISBF silently drops some parts of a chat before it calls the provider. That is a clue, a hint for the finding about a failed chat,
 // only if the dropped part could have changed the expectation that the test missed. The clue's `variant` selects the advice.
@@ -46,6 +47,8 @@ const EXPECTATIONS_AFFECTED_BY_FIELD = new Map<string, readonly ExpectationKind[
  * @example A chat sends `response_format` and `top_p`, and the test misses `contentJson`. The clue names only `response_format`.
  */
 export function droppedFieldClue(failed: FailedChat): Clue | undefined {
+  // No other field excuses a reply without its forced call.
+  if (forcedCallDefectIn(failed.view, failed.test) !== undefined) return undefined;
   const dropped = droppedFields(failed.view.ctx.contract, failed.chat.request.body);
   const relevant = dropped.filter((field) => missedOneOf(failed, EXPECTATIONS_AFFECTED_BY_FIELD.get(field) ?? []));
   if (relevant.length === 0) return undefined;

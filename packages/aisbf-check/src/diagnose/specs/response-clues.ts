@@ -6,6 +6,7 @@ import { isCompleted } from '../facts/provider-calls.js';
 import type { Clue, FailedChat } from './clue.js';
 import { droppedFieldClue, droppedForOllamaClue } from './dropped-clues.js';
 import { failoverNoticeClue, possibleFallbackClue, replyFromFallbackClue } from './failover-clues.js';
+import { droppedToolChoiceClue, forcedCallDefectIn } from './forced-calls.js';
 import {
   exceptionInNodeClue,
   marketReferenceClue,
@@ -33,6 +34,7 @@ const RESPONSE_READERS: readonly ClueReader[] = [
   replyFromFallbackClue,
   possibleFallbackClue,
   failoverNoticeClue,
+  droppedToolChoiceClue,
   shortPromptClue,
 ];
 
@@ -52,7 +54,8 @@ function failedChatsOf(view: RunView, failures: readonly JudgedCase[]): readonly
   return failures.flatMap((judged) => {
     const chat = decisiveExchange(view, judged);
     if (chat?.request.chat === undefined) return [];
-    const missedExpectation = isCompleted(chat) ? failedAssertionOf(view, judged)?.kind : undefined;
+    const implied = forcedCallDefectIn(view, judged) && 'toolCall';
+    const missedExpectation = isCompleted(chat) ? (failedAssertionOf(view, judged)?.kind ?? implied) : undefined;
     return { view, test: judged, chat, memberErrors, missedExpectation };
   });
 }

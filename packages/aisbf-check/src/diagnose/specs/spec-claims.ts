@@ -15,6 +15,7 @@ import { cachedResponseOf } from './cached-responses.js';
 import type { Clue } from './clue.js';
 import { cacheFacts, expectationFacts, providerFacts, repeatFacts } from './failure-facts.js';
 import type { FailureScope } from './failure-scope.js';
+import { forcedCallDefectIn } from './forced-calls.js';
 import { nextCommand } from './next-command.js';
 import { attemptsOf, failsSometimes } from './repeat-counts.js';
 import { cluesInResponse, cluesInResponseOrRequest } from './response-clues.js';
@@ -112,6 +113,7 @@ function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kin
   // If a node gets wrong replies and no errors, the advice points to its route and providers, and not to its database.
   if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'wrong-replies';
   if (kind === 'provider' && failures.every(failsWith('too-slow'))) return 'late';
+  if (kind === 'provider' && failures.every((failure) => forcedCallDefectIn(view, failure))) return 'forced-call';
   if (kind === 'identity') return tokenVariantsOf(view, failures)[0];
   if (kind !== 'cache') return undefined;
   const responses = failures.map((failure) => cachedResponseOf(view, failure));
@@ -175,9 +177,11 @@ export function claimWithScope(view: RunView, failures: readonly JudgedCase[], s
     // Rivals are other components that fit the failures equally well. `aliased` says that the run cannot tell them from the suspects.
     attribution: rivals.length > 0 ? 'aliased' : 'attributed',
   });
-  // If it took repeats to single out the node, or several prompts to name the provider, a run without them may have reported
+  // If it took repeats to single out the node, or several prompts or a forced call to name the provider, a run without them may have reported
   // only `Spec "a" fails`. The user may have waived that finding. Listing it under `replaced` makes the waiver apply here too.
   const wasRepeated = failures.some(({ repeats }) => repeats !== undefined);
-  const hasSameText = kind === 'provider' && failures.some((failure) => sameTextOf(view, failure) !== undefined);
-  return (kind === 'node' && wasRepeated) || hasSameText ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
+  const needsNoControl = (failure: JudgedCase): boolean => (sameTextOf(view, failure) ?? forcedCallDefectIn(view, failure)) !== undefined;
+  return (kind === 'node' && wasRepeated) || (kind === 'provider' && failures.some(needsNoControl))
+    ? { ...claim, replaced: claimsWithoutScope(view, failures) }
+    : claim;
 }

@@ -42,6 +42,7 @@ export const RESULT_DATA_FIELDS = {
   setting: KEEP,
   trouble: KEEP,
   differsOnlyInTime: KEEP,
+  forcedCall: KEEP,
   whyUntested: KEEP,
   // These may quote a spec, a request or a response.
   sourceLine: DROP,
