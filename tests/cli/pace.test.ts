@@ -36,6 +36,7 @@ test('a gate says why it waits, warns of a time-out that is too short, and sends
   await place.write('aisbf-check.yaml', fileOf(node.url, 4, 2));
   const terminal = inTerminal(place.folder, { TINY_TOKEN }, ['gate', '--check', 'specs', '--timeout', '55s'], 'report');
   await terminal.until('waiting for limits.chatsPerMinute: the run sends p at most 2 chats a minute');
+  await terminal.until('The waits take about 1 minute in all. If your providers have 10 chats a minute to spare');
   expect(terminal.shown()).toContain('Warning: The run may not fit into its time-out of 55 s, because it may wait 1 minute');
   expect(chatsAt(node)).toBe(2);
   terminal.press(CTRL_C);

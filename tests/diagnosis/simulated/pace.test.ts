@@ -109,6 +109,40 @@ test('a time-out that is too short for the waits gets a warning, and the run is 
   expect(remarksOnPace(outcome)).toHaveLength(1);
 });
 
+test('a completed chat counts only for the member that served it', async () => {
+  const rotations = { shop: { 'oak/a': 10, 'elm/b': 10, 'fir/c': 10 } };
+  const outcome = await gate(12, { rotations, balancer: 'plain' });
+  expect([outcome.exitCode, outcome.findings]).toEqual([0, []]);
+  expect(outcome.seconds).toBeLessThan(100);
+  for (const provider of ['oak', 'elm', 'fir']) expect(busiestMinute(outcome, provider)).toBeLessThanOrEqual(40);
+});
+
+test.each<[string, Partial<Scenario>, number]>([
+  ['members with equal model names', { rotations: { shop: { 'oak/a': 10, 'elm/a': 10 } } }, 40],
+  // Resets do not wait.
+  ['a member that was passed over', { behaviours: [{ member: 'oak', gives: 400, ifPromptHas: QUESTION }] }, 48],
+])('a chat still counts for %s', async (_, more, most) => {
+  const outcome = await gate(12, more);
+  expect(outcome.exitCode).toBe(0);
+  for (const provider of ['oak', 'elm']) expect(busiestMinute(outcome, provider)).toBeLessThanOrEqual(most);
+});
+
+test.each([WITH_SPARE, IN_TURN])('the remark on a wait names a number that avoids it: %j', async (rotations) => {
+  const outcome = await gate(20, { rotations, balancer: 'plain' });
+  const { planned = expect.unreachable() } = outcome.record.ended?.paceWait?.limit ?? {};
+  const { enoughPerMinute, fewestMinutes, usualMinutes } = planned;
+  expect(remarksOnPace(outcome)).toEqual([
+    expect.stringContaining(`40 is only the default. If your providers have ${enoughPerMinute} chats`),
+  ]);
+  expect(outcome.seconds / 60).toBeGreaterThan(fewestMinutes);
+  expect(outcome.seconds / 60).toBeLessThan(usualMinutes + 1);
+  expect(remarksOnPace(await gate(20, { rotations, balancer: 'plain', ...paceOf(enoughPerMinute) }))).toEqual([]);
+});
+
+test.each([40, { oak: 40 }])('the stated pace %j is not called the default', async (pace) => {
+  expect(remarksOnPace(await gate(15, paceOf(pace)))).toEqual([expect.not.stringContaining('default')]);
+});
+
 test('a wait counts against no latency limit', async () => {
   const outcome = await gate(specsOn(SHOP, 12, { expect: { ...EXPECT, maxLatencyMs: 2500 } }));
   expect(remarksOnPace(outcome)).toHaveLength(1);

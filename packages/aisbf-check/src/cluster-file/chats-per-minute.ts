@@ -10,6 +10,13 @@ type PacedCluster = Pick<Cluster, 'limits' | 'isLab'>;
 /** A lab's providers are simulated, so it has a pace only if its own file states one. */
 export const hasPace = ({ limits, isLab }: PacedCluster): boolean => limits.chatsPerMinute !== undefined || isLab !== true;
 
+/** True if the cluster file does not state the number that `chatsPerMinuteOf` returns. */
+export function isDefaultPace({ limits: { chatsPerMinute: stated = {} } }: PacedCluster, provider?: string): boolean {
+  if (typeof stated === 'number') return false;
+  if (provider === undefined) return Object.values(stated).every((number) => number > DEFAULT_CHATS_PER_MINUTE);
+  return !Object.hasOwn(stated, provider);
+}
+
 /**
  * Returns the most chats that a run sends a provider in any minute.
  * @param provider undefined for a chat that may reach any provider, which gets the lowest number

@@ -26,7 +26,7 @@ const MAX_LISTED_SPECS = 50;
 
 type Estimates = Pick<PlanDocument, 'fewest' | 'usual'>;
 
-const rangeStart = (low: number, high: number): string => (low < high ? `${low} to ` : '');
+export const rangeStart = (low: number, high: number): string => (low < high ? `${low} to ` : '');
 
 /** Formats what a healthy cluster is sent, such as `12 to 18 requests, 3 to 9 chats`. */
 function rangeText(estimates: readonly Estimates[], showsZeroChats = false): string {

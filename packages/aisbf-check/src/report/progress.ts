@@ -4,7 +4,7 @@ import type { Observation } from '../model/observation.js';
 import { plural } from '../model/plural.js';
 import type { PaceWait, RunEvent } from '../record/events.js';
 import { oneLine } from './one-line.js';
-import { paceWaitText } from './pace-text.js';
+import { firstPaceWaitText, paceWaitText } from './pace-text.js';
 import { terminalText } from './terminal-text.js';
 import { TestTally } from './test-tally.js';
 
@@ -147,7 +147,8 @@ export function createProgress(out: ProgressStream): Progress {
     },
     paceWait(limit) {
       paceWait = limit && paceWaitText(limit);
-      if (paceWait !== undefined && !hasAnnouncedPace) announce(paceWait);
+      // An announcement would be cut at the terminal's width.
+      if (limit !== undefined && !hasAnnouncedPace) note(oneLine(firstPaceWaitText(limit)));
       hasAnnouncedPace ||= paceWait !== undefined;
       showStatus();
     },
