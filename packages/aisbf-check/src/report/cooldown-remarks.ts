@@ -6,7 +6,9 @@ import { mayLockBlindly } from '../diagnose/facts/own-locks.js';
 import { EXPLAIN_ENABLING } from '../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
-import { globalIdentities } from '../engine/nodes.js';
+import { isGuardedAgainstLocks } from '../engine/node-release.js';
+import { globalIdentities, probedNodes } from '../engine/nodes.js';
+import { howToReadSwitches } from '../engine/rotation-switches.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { isTimeout } from '../model/lost-connection.js';
@@ -38,7 +40,8 @@ function mayHaveReachedProvider({ question, outcome }: Observation): boolean {
 }
 
 /** A user's own routes are left out, because the failures of their members do not add up on a node. */
-export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly string[] {
+export function remarkOnUnknownMembers(view: RunView): readonly string[] {
+  const { ctx, record, responses } = view;
   if (ctx.cluster.allow.includes('harm')) return [];
   const routes = record.observations.flatMap((observation) => {
     const route = observation.question.kind === 'http' ? observation.question.chat?.sentinel : undefined;
@@ -49,8 +52,10 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
   const [route, ...others] = uniq(routes).toSorted();
   if (route === undefined) return [];
   const names = others.length === 0 ? route : `${route} and ${plural(others.length, 'other route')}`;
+  if (ctx.cluster.isLab && probedNodes(ctx.cluster).some(({ id }) => isGuardedAgainstLocks(ctx, responses, id)))
+    return [`a real cluster would give no result for ${names}, because a chat could lock a provider there: ${howToReadSwitches(ctx)}`];
   const why = globalIdentities(ctx.cluster).length === 0 ? 'add a global token' : 'a node did not list the members';
-  const lock = mayLockBlindly(ctx)
+  const lock = mayLockBlindly(view)
     ? '. On a release with locks, this run may also have locked a provider that denies a spec (aisbf-check explain provider-locked)'
     : '';
   return [`cannot prevent a cooldown of the providers behind ${names}: ${why}${lock}`];

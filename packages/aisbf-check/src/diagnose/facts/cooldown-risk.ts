@@ -1,5 +1,6 @@
 import { sortBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
+import { isIdleSpare } from '../../engine/chat/controlled-route.js';
 import { chatResultOf } from '../../engine/guard/chat-result.js';
 import { ProviderGuard } from '../../engine/guard/provider-guard.js';
 import { nodesReachedThrough } from '../../engine/nodes.js';
@@ -27,7 +28,9 @@ function nodesThatMayHaveServed(view: RunView, { request, http }: Exchange): rea
 
 /** Replays the recorded chats, so that the guard has the counts with which the run ended. */
 const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
-  const guard = new ProviderGuard(view.ctx.cluster.allow.includes('harm'));
+  const guard = new ProviderGuard(view.ctx.cluster.allow.includes('harm'), (link, chat) =>
+    isIdleSpare(view.ctx, view.responses, link, chat),
+  );
   for (const exchange of sortBy(sentExchanges(view), ['toMs'])) {
     const { request, http, tookMs } = exchange;
     if (http !== undefined) guard.recordResponse(destinationName(request.to));

@@ -4,7 +4,8 @@ import { isDenial } from '../../contracts/failure-counts.js';
 import { responseView } from '../../contracts/http-response.js';
 import { locksInHealth } from '../../contracts/provider-health.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
-import { globalIdentities } from '../../engine/nodes.js';
+import { shownReleaseOn } from '../../engine/node-release.js';
+import { globalIdentities, probedNodes } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import { predatesRevision } from '../../record/probe-revision.js';
 import { chatsOf, nodeOfChat, reachableProvidersOf } from './chats.js';
@@ -43,12 +44,19 @@ function deniedThroughRoute(chat: Exchange): readonly OwnLock[] {
   return isDenial(quotedStatusIn(lastError)) ? failedProviders.map((provider) => ({ provider, node })) : [];
 }
 
-/** Without a global token, a run knows neither the release nor the health of a node. */
-export function mayLockBlindly(ctx: RunView['ctx']): boolean {
-  const mayLock = ctx.cluster.release === undefined || ctx.contract.quirks.has('denial-locks-provider');
-  return mayLock && globalIdentities(ctx.cluster).length === 0 && !predatesRevision(ctx, 13);
+/** True if no node has shown its release and the cluster file states none. */
+export const isReleaseAssumed = (view: RunView): boolean =>
+  view.ctx.cluster.release === undefined &&
+  view.ctx.contract.id !== 'playbook' &&
+  probedNodes(view.ctx.cluster).every(({ id }) => shownReleaseOn(view.ctx, view.responses, id) === undefined);
+
+/** Without a global token, a run does not know the health of a node. */
+export function mayLockBlindly(view: RunView): boolean {
+  const { cluster, contract } = view.ctx;
+  if (globalIdentities(cluster).length > 0 || predatesRevision(view.ctx, 13)) return false;
+  return contract.quirks.has('denial-locks-provider') || isReleaseAssumed(view);
 }
 
 /** Returns the locks that this run may have caused. */
 export const ownLocksOf = (view: RunView): readonly OwnLock[] =>
-  mayLockBlindly(view.ctx) ? chatsOf(view).flatMap(deniedThroughRoute) : newLocksInHealth(view);
+  mayLockBlindly(view) ? chatsOf(view).flatMap(deniedThroughRoute) : newLocksInHealth(view);

@@ -112,12 +112,9 @@ export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<D
  * A node skips providers that are disabled manually or do not exist, so these are left out. A provider in cooldown is included, because
  * its cooldown may end at any moment.
  */
-export function* reachableProviders(
-  ctx: CheckContext,
-  to: Destination,
-  { members, providers }: RouteProviders,
-): Judging<readonly string[]> {
-  const controls = yield* sendControlChats(ctx, to, members);
+export function* reachableProviders(ctx: CheckContext, to: Destination, route: RouteProviders): Judging<readonly string[]> {
+  const { providers } = route;
+  const controls = yield* sendControlChats(ctx, to, route);
   if (to.kind !== 'node') return providers;
   const skipped = new Set<string | undefined>();
   for (const control of controls) {

@@ -81,7 +81,7 @@ function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProv
     if (to.kind === 'node') yield* rehearseBuiltIn(ctx, to.id, chat);
     return providers;
   }
-  if (chat.stream === true) yield* sendControlChats(ctx, to, routeProviders.members);
+  if (chat.stream === true) yield* sendControlChats(ctx, to, routeProviders);
   return routeProviders.providers;
 }
 
