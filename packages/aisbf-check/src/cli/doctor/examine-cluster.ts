@@ -9,6 +9,7 @@ import { remarkOnUnknownRelease } from '../../report/unknown-release.js';
 import { runChecks } from '../../run/run-checks.js';
 import type { Complaint } from './complaint.js';
 import { hostNameComplaints, resolveHostNames, sameNodeComplaints } from './host-names.js';
+import { memberComplaints, switchesCheck } from './route-members.js';
 import { linesToCopy, storeChecks } from './store-checks.js';
 import { authenticationComplaints, tokenComplaint } from './tokens.js';
 import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
@@ -99,7 +100,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
   const traffic = trafficCheck(cluster);
   const [resolutions, { view }] = await Promise.all([
     resolveHostNames(cluster),
-    runChecks({ cluster: readOnly, checks: [...readinessChecks, ...storeChecks, traffic], signal }),
+    runChecks({ cluster: readOnly, checks: [...readinessChecks, ...storeChecks, traffic, switchesCheck], signal }),
   ]);
   const cases = view.cases;
   const resultOfCheck = (checkId: string): TestResult | undefined => cases.find(({ test }) => test.check === checkId)?.result;
@@ -126,6 +127,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     ...reachComplaints(cluster, reachCases),
     ...cluster.identities.map(({ id }) => tokenComplaint(id, cases)),
     ...authenticationComplaints(cases),
+    ...memberComplaints(view, cluster),
     ...distinctStoreLines,
     ...trafficComplaints(resultOfCheck(traffic.id), cluster),
   ];

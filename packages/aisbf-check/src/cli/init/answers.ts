@@ -1,3 +1,4 @@
+import { isProtectedAddress } from '../../cluster-file/no-proxy.js';
 import type { NodeAnswer } from './node-list.js';
 
 /** `init` writes a cluster file from these values. They include no secrets, only the names of environment variables that hold secrets. */
@@ -19,6 +20,7 @@ export interface InitAnswers {
   readonly routes: readonly string[];
   /** Absent if the default of `limits.chatsPerMinute` is kept. */
   readonly chatsPerMinute?: number;
+  readonly readRotations?: true;
 }
 
 export interface TlsAnswer {
@@ -37,6 +39,9 @@ export interface UserAnswer {
   readonly role?: 'user' | 'admin';
   readonly dedicated?: boolean;
 }
+
+/** Over plain HTTP, a run reads the switches of rotations only with `readRotations`. */
+export const hasPlainHttp = ({ nodes }: Pick<InitAnswers, 'nodes'>): boolean => nodes.some(({ url }) => !isProtectedAddress(url));
 
 export const splitCommaList = (text: string): readonly string[] =>
   text

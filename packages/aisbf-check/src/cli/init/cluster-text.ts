@@ -1,5 +1,7 @@
 import { DEFAULT_CHATS_PER_MINUTE } from '../../cluster-file/chats-per-minute.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
+import { hasPlainHttp } from './answers.js';
+import { READ_ROTATIONS, WHY_READ_ROTATIONS } from './messages.js';
 import type { NodeAnswer } from './node-list.js';
 
 /** Every JSON string is also a valid YAML string with the same value. */
@@ -95,6 +97,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       identityLines(answers),
       ['identities:', `  - { id: ops, kind: global, token: "\${AISBF_CHECK_TOKEN}" }`],
     ),
+    ...(hasPlainHttp(answers) ? [section(WHY_READ_ROTATIONS, answers.readRotations ? [READ_ROTATIONS] : [], [READ_ROTATIONS])] : []),
     section(
       'The shared database, with a read-only account (doctor checks that).\nThe optional key writeUrl names an account that may insert and delete tokens, and update their is_active.\nA run then writes a test token to prove which database each node uses. That also needs a dedicated test user and allow: [mutates].',
       answers.mysql === undefined ? [] : ['mysql:', `  url: ${envReference(answers.mysql)}`],

@@ -2,11 +2,21 @@ import { hostOf } from '../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { plural } from '../../model/plural.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
+import { hasPlainHttp } from './answers.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import { isUserToken } from './discovery/tokens.js';
 import { machineCountOf } from './dns-entries.js';
-import { balancerProblem, NO_GLOBAL_TOKEN, nodeLine, quotedList, tokenLine, upstreamLine, userLine } from './messages.js';
+import {
+  balancerProblem,
+  NO_GLOBAL_TOKEN,
+  nodeLine,
+  quotedList,
+  tokenLine,
+  UNCOMMENT_READ_ROTATIONS,
+  upstreamLine,
+  userLine,
+} from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { prefixDoubt, proposePrefixes } from './propose-prefixes.js';
@@ -225,6 +235,8 @@ export async function answersFromDiscovery(
   const { entry, upstream } = await discoverBalancer(context);
   const globalTokenResults = await checkGlobalToken(context);
   const globalToken = isUserToken(globalTokenResults) ? undefined : options.globalToken;
+  if (hasPlainHttp({ nodes: namedNodes(entered, upstream) }) && (await discovery.canLock(reachableUrls, globalToken)))
+    report('left-out', UNCOMMENT_READ_ROTATIONS);
   const discoveredUser = await discoverUser(context);
   if (options.mysql === undefined) report('left-out', 'The file has no MySQL. To test the shared database, add --mysql-url-env VARIABLE.');
   const redis = await discoverRedis(context);

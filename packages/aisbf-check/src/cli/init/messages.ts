@@ -15,6 +15,13 @@ export function tokenLine(label: string, results: readonly TokenResult[]): strin
 
 export const NO_GLOBAL_TOKEN = 'The file has no global token, so a run cannot list the members of a route and keep them from a cooldown.';
 
+export const READ_ROTATIONS = 'readRotations: true';
+
+export const WHY_READ_ROTATIONS = `From AISBF 0.100.0 on, a gate calls a global route only if it can read which members are disabled.
+Over plain HTTP it needs your permission, because an entry of a rotations.json that was written by hand can hold an API key.`;
+
+export const UNCOMMENT_READ_ROTATIONS = `${WHY_READ_ROTATIONS.replace('\n', ' ')} To give it, uncomment the line "${READ_ROTATIONS}".`;
+
 export const quotedList = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');
 
 export function userLine(username: string, role: string | undefined, { routes, lacksProviders }: UserListing): string {

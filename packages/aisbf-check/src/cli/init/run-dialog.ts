@@ -2,14 +2,14 @@ import { DEFAULT_CHATS_PER_MINUTE } from '../../cluster-file/chats-per-minute.js
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { plural } from '../../model/plural.js';
 import type { InitAnswers } from './answers.js';
-import { splitCommaList } from './answers.js';
+import { hasPlainHttp, splitCommaList } from './answers.js';
 import { askForBalancer, type BalancerDialogResult } from './ask-balancer.js';
 import { askForNodes } from './ask-nodes.js';
 import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserDialogResult } from './ask-user.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
-import { NO_GLOBAL_TOKEN, tokenLine } from './messages.js';
+import { NO_GLOBAL_TOKEN, READ_ROTATIONS, tokenLine, WHY_READ_ROTATIONS } from './messages.js';
 import type { EnteredNode } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
@@ -66,7 +66,13 @@ async function askForGlobalToken(
       (globalToken) => ({ globalToken }),
     );
     if (name === undefined) {
-      if (await dialog.confirm('Continue without a global token? A run can then start a cooldown.', false)) return { results: [] };
+      if (
+        await dialog.confirm(
+          'Continue without a global token? A run can then start a cooldown, and on AISBF 0.100.0 it calls no global route.',
+          false,
+        )
+      )
+        return { results: [] };
       continue;
     }
     if (!isSet(name) || reachableUrls.length === 0) return { name, results: [] };
@@ -138,6 +144,10 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
   const token = await askForGlobalToken(context, reachableUrls);
   if (token.name === undefined) dialog.say('info', NO_GLOBAL_TOKEN);
   else save({ globalToken: token.name });
+  if (token.name !== undefined && hasPlainHttp(answers) && (await context.discovery.canLock(reachableUrls, token.name))) {
+    dialog.say('info', WHY_READ_ROTATIONS);
+    if (await dialog.confirm(`May a run read the rotations over plain HTTP (${READ_ROTATIONS})?`, true)) save({ readRotations: true });
+  }
   const user: UserDialogResult = await askForUser(context, reachable, (answer) => save({ user: answer }));
   const mysql = await askForVariable(
     context,

@@ -9,7 +9,7 @@ import { runDoctor } from '../doctor/run.js';
 import { shortPath } from '../output/short-path.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
-import { type InitAnswers, variablesOf } from './answers.js';
+import { hasPlainHttp, type InitAnswers, variablesOf } from './answers.js';
 import { readCaFiles, withCaFile } from './ca-files.js';
 import { Cancelled } from './dialog.js';
 import { createDiscovery, type DiscoveryOptions } from './discovery/discover-cluster.js';
@@ -17,6 +17,7 @@ import { draftProblem } from './draft-cluster.js';
 import { answersFromDiscovery, type ReportProgress } from './from-discovery.js';
 import { answersFromEnv } from './from-env.js';
 import { assertNoFromOptions, type FromOptions, globalTokenVariable, parseFromOptions } from './from-options.js';
+import { UNCOMMENT_READ_ROTATIONS } from './messages.js';
 import {
   assertCanCreate,
   partialPath,
@@ -174,6 +175,7 @@ export async function runInit(file: string, options: InitOptions, io: Io): Promi
   const answers = await answersWithoutDialog(options, discoveryOptions, io);
   await writeFiles(answers);
   if (options.fromEnv) {
+    if (hasPlainHttp(answers)) io.stderr.write(`${UNCOMMENT_READ_ROTATIONS}\n`);
     announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}${options.suite ? `, and then ${RUN_SUITE}` : ''}`);
     return io.end(0);
   }

@@ -1,5 +1,6 @@
 import { sumBy } from 'es-toolkit';
 import { hostOf, machinesAmong } from '../../../cluster-file/dns-names.js';
+import { asIdentity, asNobody } from '../../../engine/probes/http.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import { resolveName } from '../../../runner/transports/http/resolve.js';
 import type { Io } from '../../process/io.js';
@@ -8,7 +9,7 @@ import { draftCluster } from '../draft-cluster.js';
 import { findTrust, type Handshake, handshakeWith } from '../trust.js';
 import { type HttpGet, withHttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode, RedisScan, TokenResult, UserListing } from './observations.js';
-import { discoverNode, sampleBalancer } from './public-endpoints.js';
+import { canNodeLock, discoverNode, sampleBalancer } from './public-endpoints.js';
 import { scanRedisKeys } from './redis.js';
 import { readRole, readUserListing, tryGlobalToken, tryUserToken } from './tokens.js';
 
@@ -20,6 +21,8 @@ export interface ClusterDiscovery {
   /** Sends enough requests through the load balancer to reach every node. */
   balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerResponse[]>;
   globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenResult[]>;
+  /** True if the release of one of these nodes locks a provider after a denial. */
+  canLock(urls: readonly string[], globalToken: string | undefined): Promise<boolean>;
   /** Tries a user's token on each node, with a request that does not read the user's configuration. */
   userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Finds a user's role on one node, without a side effect. */
@@ -91,6 +94,11 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
       );
     },
     globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, tryGlobalToken),
+    canLock: async (urls, variable) => {
+      const globalToken = env[variable ?? ''] ? variable : undefined;
+      const bearer = globalToken === undefined ? asNobody : asIdentity('ops');
+      return (await onEachNode(urls, omitUndefined({ globalToken }), (get, id) => canNodeLock(get, id, bearer))).includes(true);
+    },
     userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => tryUserToken(get, id, url, user)),
     role: async (user, url) => (await onEachNode([url], { user }, (get, id) => readRole(get, id, user)))[0],
     listings: async (user, url) => {

@@ -1,6 +1,10 @@
 import { performance } from 'node:perf_hooks';
-import { rootSchema } from '../../../contracts/schemas.js';
+import { releasedDashboard, VERSION_ON_LOGIN_PAGE } from '../../../contracts/dashboard.js';
+import { quirksOf } from '../../../contracts/quirks.js';
+import { rootSchema, versionSchema } from '../../../contracts/schemas.js';
+import { releaseOf } from '../../../contracts/supported-releases.js';
 import { requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
+import type { Bearer } from '../../../model/probe-request.js';
 import type { GetResult, HttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode } from './observations.js';
 
@@ -26,6 +30,15 @@ export async function discoverNode(get: HttpGet, id: string, url: string, addres
   const redirect = await get({ kind: 'node', id }, REDIRECT_PATH);
   const { providers, rotations, autoselect } = page.data;
   return { url, headers, addresses, providers, rotations, autoselects: autoselect, ...ownAddress(redirect) };
+}
+
+/** True if the node's release locks a provider after a denial. Without a token, only the login page shows the release. */
+export async function canNodeLock(get: HttpGet, id: string, bearer: Bearer): Promise<boolean> {
+  const response = await get({ kind: 'node', id }, '/version', bearer);
+  const stated = response.ok ? versionSchema.safeParse(response.answer.json).data?.version : undefined;
+  const page = stated === undefined ? await get({ kind: 'node', id }, releasedDashboard.login.path) : undefined;
+  const release = releaseOf(stated ?? (page?.ok ? VERSION_ON_LOGIN_PAGE.exec(page.answer.body)?.[1] : undefined) ?? '');
+  return release !== undefined && quirksOf(release).has('denial-locks-provider');
 }
 
 /** A 5xx response counts as a problem, because an error page of the balancer identifies no node. */
