@@ -7,6 +7,7 @@ import type { Json } from '../../model/test-result.js';
 import { offeredTools } from '../expect/tool-calls.js';
 import { toolResultMessage } from '../send/tool-results.js';
 import type { Field } from './field.js';
+import { textFileSchema } from './spec-schema.js';
 
 // A chat with `toolResults` or `reply` is the next turn of a conversation. It becomes an ordinary chat whose messages hold a variable,
 // and the chat before it captures the model's message into that variable. So redaction and replay treat it like any other capture.
@@ -44,6 +45,13 @@ export function nextTurnOf(
       .get('toolResults')
       .get(name)
       .warnAsUnclear(`the chat before this one does not offer this tool${didYouMean(name, offered)}`);
+  for (const [name] of Object.entries(toolResults).filter(([, result]) => textFileSchema.safeParse(result).success))
+    chat
+      .get('toolResults')
+      .get(name)
+      .warnAsUnclear(
+        'no file is read here, so the model gets this map as JSON; write the result itself or, if that map is meant, its JSON in quotes',
+      );
   const messages = [
     ...messagesOf(earlier),
     `{{${variableOfReply(earlier)}}}`,

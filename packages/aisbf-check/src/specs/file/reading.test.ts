@@ -416,3 +416,14 @@ it('a prompt file with a NUL character is not a text', () => {
   const file = join(folderWith({ 'p.txt': 'Hello\0there' }), 'a.yaml');
   expect(problemsOf(specWith('as: ops, chat: { model: a/b, prompt: { file: p.txt } }'), specCluster, file)).toContain('is not a text');
 });
+
+it.each([
+  ['{ zip: 01234 }', "warn: YAML reads 01234 as the number 1234; for a text, write '01234'"],
+  ['01234', "warn: YAML reads 01234 as the number 1234; for a text, write '01234'"],
+  ['{ id: 4711, total: 19.90, zip: "01234" }', 'ok'],
+  ['{ file: order.json }', expect.stringMatching(/^warn: no file is read here/)],
+  ['{ file: report.pdf, pages: 3 }', 'ok'],
+])('the tool result %s gives %s', (result, problems) => {
+  const first = 'chat: { model: a/b, prompt: Hi, tools: [{ type: function, function: { name: get } }] }';
+  expect(problemsOf(specWith(`as: ops, steps: [{ ${first} }, { chat: { toolResults: { get: ${result} } } }]`))).toEqual(problems);
+});
