@@ -1,11 +1,13 @@
 import { STATUS_CODES } from 'node:http';
 import { UpstreamError } from '../../../packages/fake-aisbf/src/node/upstream-error.js';
 import { chatAnswer } from '../../../packages/fake-aisbf/src/upstreams/chat-answer.js';
+import { protocolForDialect } from '../../../packages/fake-aisbf/src/upstreams/dialects.js';
 import type { Completion } from '../../../packages/fake-aisbf/src/upstreams/prompt.js';
 import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
 import { openaiProtocolWith } from '../../../packages/fake-aisbf/src/upstreams/response.js';
 import { now } from '../clock.js';
 import type { ProviderReply } from '../world/nodes.js';
+import { signatureOf } from './agents.js';
 import type { ProviderCall } from './outcome.js';
 import { appliesTo, type Behaviour, GATE_START_MS, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
 
@@ -55,10 +57,13 @@ export class Providers {
     const state = new ProviderState(providerOf(member));
     const isWrong = gave === 'wrong' || (gave === 'wrong-in-streams' && request.stream);
     state.script = [{ text: isWrong ? 'No idea.' : RIGHT_REPLY }];
+    if (!isWrong) state.script = [{ text: `${RIGHT_REPLY} ${signatureOf(state.name)}`, toolCall: { name: 'look_up' } }, ...state.script];
     const number = ++this.#completions;
-    const { text } = chatAnswer(state, number, request);
+    const { text, calls } = chatAnswer(state, number, request);
     const content = { provider: state.name, number, model: request.model, text, usage: { prompt: 3, completion: 5 } };
-    const openai = openaiProtocolWith({ fields: this.reports?.[member]?.[request.stream ? 'streamed' : 'unstreamed'] ?? {} });
+    const openai = calls
+      ? protocolForDialect('plain', 'openai', calls)
+      : openaiProtocolWith({ fields: this.reports?.[member]?.[request.stream ? 'streamed' : 'unstreamed'] ?? {} });
     return { status: 200, pieces: request.stream ? openai.stream(content) : [JSON.stringify(openai.whole(content))] };
   }
 }

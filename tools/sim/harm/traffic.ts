@@ -2,6 +2,7 @@ import { now, until } from '../clock.js';
 import { randomOf } from '../world/draw.js';
 import { GLOBAL_TOKEN } from '../world/nodes.js';
 import { BALANCER_PORT } from '../world/world.js';
+import { converse } from './agents.js';
 import { type Application, isRoute, nodeIdsOf, QUESTION } from './scenario.js';
 import type { SharedCluster } from './shared-cluster.js';
 
@@ -9,14 +10,18 @@ import type { SharedCluster } from './shared-cluster.js';
 const LATER_REQUESTS_PER_NODE = { route: 12, direct: 2 };
 const HEADERS = { authorization: `Bearer ${GLOBAL_TOKEN}`, 'content-type': 'application/json' };
 
-function senderOf(cluster: SharedCluster, { model, asksLikeSpecs, nodes }: Application, index: number): () => Promise<unknown> {
+function senderOf(cluster: SharedCluster, { model, asksLikeSpecs, isAgent, nodes }: Application, index: number): () => Promise<unknown> {
   const ports = nodeIdsOf(cluster.scenario).flatMap((id, at) => ((nodes?.includes(id) ?? true) ? [BALANCER_PORT + at + 1] : []));
   let sent = 0;
-  return () => {
+  const send = (fields: object) => {
     const port = ports[sent++ % ports.length] ?? BALANCER_PORT;
-    const content = `${asksLikeSpecs ? QUESTION : 'Are you open?'} Customer ${index}-${sent}.`;
-    const body = JSON.stringify({ model, messages: [{ role: 'user', content }] });
+    const body = JSON.stringify({ model, ...fields });
     return cluster.send({ port, method: 'POST', path: '/api/v1/chat/completions', headers: HEADERS, body }, index);
+  };
+  return () => {
+    const content = `${asksLikeSpecs ? QUESTION : 'Are you open?'} Customer ${index}-${sent + 1}.`;
+    if (!isAgent) return send({ messages: [{ role: 'user', content }] });
+    return converse(content, async (fields) => (await send(fields))?.text ?? '');
   };
 }
 

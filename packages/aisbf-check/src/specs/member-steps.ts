@@ -1,16 +1,17 @@
 import { omit, partition } from 'es-toolkit';
-import type { Cluster } from '../cluster-file/cluster.js';
+import type { Cluster, Identity } from '../cluster-file/cluster.js';
 import { chatTimeouts } from '../cluster-file/timeouts.js';
 import type { TurnTaker } from '../engine/chat/turns.js';
 import type { CheckContext } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
 import { modelName } from '../engine/probes/chat.js';
+import { toNode } from '../engine/probes/http.js';
 import { unknown } from '../engine/results.js';
 import type { SpecCall } from '../engine/spec-calls.js';
 import { isJsonObject } from '../model/json-value.js';
 import { memberName, type WhyUntested } from '../model/member-result.js';
 import { omitUndefined } from '../model/omit-undefined.js';
-import type { ChatAction, Expected, SpecStep } from '../model/spec.js';
+import { type ChatAction, type Expected, NOBODY, type SpecStep } from '../model/spec.js';
 import { predatesRevision } from '../record/probe-revision.js';
 import type { SpecResult } from './call-result.js';
 import { runAttempt } from './run-test.js';
@@ -27,7 +28,7 @@ const NOT_OF_MEMBER: Kinds = ['servedBy', 'sameOnAllNodes', 'header', 'maxFirstT
 const OF_WHOLE_RESPONSE: Kinds = ['body', 'json', 'schema', 'shippedSchema'];
 
 /** A chat may also be written as a request. */
-function chatOf({ action }: SpecStep): Omit<ChatAction, 'model'> {
+export function chatOf({ action }: SpecStep): Omit<ChatAction, 'model'> {
   if (action.kind === 'chat') return omit(action, ['allowsCache', 'isModelLogged', 'modelInBody', 'path']);
   if (action.kind !== 'request') return { kind: 'chat', fields: {} };
   const fields = action.body?.kind === 'json' && isJsonObject(action.body.value) ? action.body.value : {};
@@ -76,6 +77,11 @@ function whyNotComparable({ step, isStream }: SpecCall, result: SpecResult): Why
     expected.kind === 'maxFirstTokenMs' ? (result.data.latencyMs ?? 0) > expected.limit : OF_WHOLE_RESPONSE.includes(expected.kind);
   return isStream && result.status === 'pass' && step.expect.some(needsStream) ? 'stream' : undefined;
 }
+
+export const onNode = (test: SpecTest, node: string): SpecTest => ({ ...test, origin: toNode(node) });
+
+export const withSender = (test: SpecTest, { id, kind }: Identity): SpecTest =>
+  kind === 'global' && id !== NOBODY ? { ...test, sender: id } : test;
 
 export function withMemberAsModel(test: SpecTest, calls: readonly SpecCall[], member: TurnTaker): SpecTest {
   const steps = test.spec.steps.map((step) => {

@@ -63,7 +63,7 @@ export class TestRun {
       ...(usesUnique && { unique: digest([seed, testId]) }),
       ...(redis && { cachePrefix: redis.cachePrefix, responsePrefix: redis.responsePrefix }),
     };
-    this.#variables = { ...this.#initialVariables };
+    this.#variables = { ...this.#initialVariables, ...test.captured };
   }
 
   get hasSent(): boolean {

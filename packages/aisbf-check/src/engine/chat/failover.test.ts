@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { chatAnswer, simulate } from '../../../testing/specs/simulate.js';
-import { AcceptedChats } from '../guard/accepted-chats.js';
+import { ProviderGuard } from '../guard/provider-guard.js';
 import { valueFrom } from '../judging.js';
 import { failoversOf } from './failover.js';
 
@@ -12,7 +12,7 @@ function passedOver(route: string, target: string, model: string, names: Readonl
     ({ step, chat, factors }) => (step ? answer : chat && chatAnswer('ok', { model: names[factors.provider ?? ''] })),
   );
   const routeChat = steps.findLast(({ testsMember }) => !testsMember) ?? expect.unreachable();
-  const failovers = valueFrom(failoversOf(ctx, routeChat, new AcceptedChats()), responses) ?? expect.unreachable();
+  const failovers = valueFrom(failoversOf(ctx, routeChat, new ProviderGuard(false)), responses) ?? expect.unreachable();
   return failovers.flatMap((one) => one.passedOver.map(({ provider }) => `${provider} on ${one.node}`)).toSorted();
 }
 

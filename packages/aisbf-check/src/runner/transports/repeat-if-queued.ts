@@ -34,7 +34,7 @@ function sharedMsOf(ledgers: Ledgers, request: HttpRequest, sentMs: number): num
 function mayHaveFailedOver({ context, responses: recorded, providerGuard }: Session, request: HttpRequest, outcome: Outcome): boolean {
   const unrecorded = { question: request, outcome, attempt: 1, round: 0, at: '', atMs: 0, durationMs: 0 };
   const responses: Responses = { get: (key) => (key === request.key ? unrecorded : recorded.get(key)), all: () => recorded.all() };
-  const failovers = context && valueFrom(failoversOf(context, request, providerGuard.accepted), responses);
+  const failovers = context && valueFrom(failoversOf(context, request, providerGuard), responses);
   return failovers?.some(({ passedOver }) => passedOver.length > 0) ?? true;
 }
 
