@@ -26,7 +26,7 @@ export function differOnlyInAttachments({ release }: Release, a: unknown, b: unk
   return isEqual(withoutAttachments(first), withoutAttachments(second));
 }
 
-const FIELDS_PASSED_ON: readonly string[] = ['model', 'messages', 'max_tokens', 'temperature', 'stream', 'tools', 'tool_choice'];
+export const FIELDS_PASSED_ON: readonly string[] = ['model', 'messages', 'max_tokens', 'temperature', 'stream', 'tools', 'tool_choice'];
 
 /** Returns the fields of a chat that no provider sees (aisbf/models.py). */
 export function droppedFields({ release }: Release, body: unknown): readonly string[] {
