@@ -48,7 +48,7 @@ test("the guide's command writes the specs of an application in Node.js, which n
   const [, script = ''] = /sh -c '(.*)'/.exec(shown('docs/real-requests.md', '--write-specs')) ?? [];
   const { exitCode, stderr } = await project.run(...labWords('native'), '--', 'sh', '-c', script);
   expect(stderr).toContain('Wrote 3 specs to specs/app.');
-  expect(stderr.match(/.*skipped.*/g)).toEqual([expect.stringContaining('rotation/claims replies to the tool, with 1 tool')]);
+  expect(stderr.match(/.*skipped.*/g)).toEqual([expect.stringContaining('rotation/claims replies to the tool, with get_claim')]);
   expect(exitCode).toBe(0);
   await expectOnlyWrittenSpecsToNotice(project, /^OpenAI\/JS/);
 });

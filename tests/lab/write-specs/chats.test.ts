@@ -116,6 +116,38 @@ test('a chat that no spec can hold is named, and not written', async () => {
   expect(text).not.toContain('claims');
 });
 
+test('a kind gets its longest request that a spec can hold, and keeps its spec if none fits', async () => {
+  const tooLarge = () => chat({ messages: [user('word '.repeat(820_000))] });
+  const { files, text } = await write(() => Promise.all([chat({}), tooLarge()]));
+  expect(text).toContain('"Hi."');
+  const next = await write(() => Promise.all([tooLarge(), chat({ model: 'rotation/claims' })]));
+  expect(next).toMatchObject({ files, log: expect.stringMatching(/No spec "rotation\/triage .*4 MB/) });
+});
+
+test("the application's secrets reach no file and no log line, and a link that needs one gives a skipped spec", async () => {
+  const key = `sk-proj-${'Zx81Qw7Lm2Vb9Nc4'.repeat(2)}`;
+  const picture = { type: 'image_url', image_url: { url: 'https://files.example/a.png?sig=Zx81Qw7L' } };
+  const { text, log } = await write(async () => {
+    for (const content of [`Use ${key} to log in.`, 'Write a title.'])
+      await chat({ messages: [{ role: 'system', content }, user('Hi.')], metadata: { key } }, { path: 'chat/completions?sig=Zx81Qw7L' });
+    await chat({ messages: [{ role: 'user', content: [picture] }] }, { headers: { 'user-agent': `Desk/1.0 ${key}` } });
+  });
+  expect(text + log).not.toContain('Zx81Qw7L');
+  expect(log).toContain('system prompt "Use REMOVED to log in."');
+  expect(log).toMatch(/rotation-triage-[\w-]+\.json has REMOVED in place of a secret, at messages\[0\]\.content\.$/m);
+  expect(log).toMatch(/with image_url .*, skipped because the lab removed the secret of its link/);
+  expect(text.match(/skip:/g)).toHaveLength(1);
+});
+
+test.each([
+  [{}, false],
+  [{ response_format: { type: 'json_object' } }, true],
+])('a command that fails after a chat with %j is told of --script', async (fields, namesField) => {
+  const { log } = await write(() => chat(fields), { endsWith: 1 });
+  expect(log).toContain('--script FILE');
+  expect(log.includes('response_format')).toBe(namesField);
+});
+
 test('a spec that the team has moved is not written a second time', async () => {
   const { files } = await write(() => chat({}));
   for (const name of Object.keys(files)) await rename(inProject(`${FOLDER}/${name}`), inProject(`specs/${name}`));

@@ -83,5 +83,6 @@ test('the specs that --write-specs of cce5e7f0 wrote load, and count as unedited
   expect(specs.map(({ steps }) => steps[0]?.action)).toMatchObject([{ model: 'rotation/smart' }, { model: 'rotation/support' }]);
   await using copy = await mkdtempDisposable(join(tmpdir(), 'aisbf-check-written-'));
   await cp(join(written, 'specs/app'), copy.path, { recursive: true });
-  expect(await updateFolder(copy.path, [], new Set())).toMatchObject({ kept: [], deleted: [expect.any(String), expect.any(String)] });
+  const update = await updateFolder(copy.path, [], { referenced: new Set(), stillSent: new Set() });
+  expect(update).toMatchObject({ kept: [], deleted: [expect.any(String), expect.any(String)] });
 });
