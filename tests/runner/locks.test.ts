@@ -1,26 +1,22 @@
 // Since AISBF 0.100.0, one 401 or 403 through a rotation locks a provider on that node, and a provider may limit its direct calls.
+// Each kind of lock has one test here. tests/diagnosis/simulated/lock-rules.test.ts has the others.
 
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { aWorkspace, type Workspace } from '../cli/command-line.js';
-import { startForwardProxy } from '../support/forward-proxy.js';
+import { type ForwardProxy, startForwardProxy } from '../support/forward-proxy.js';
 import { provider, teamLabOptions } from '../support/team-labs.js';
 
-const entry = (member: string, weight: number) => {
-  const [id, name = `${id}-model`] = member.split('/');
-  return { provider_id: id, models: [{ name, weight }] };
-};
+const entry = (id: string, weight: number) => ({ provider_id: id, models: [{ name: `${id}-model`, weight }] });
 const MEMBERS = {
   support: [entry('main', 10), entry('spare', 5)],
-  small: [entry('main/small', 10), entry('spare', 5)],
-  even: [entry('main', 1), entry('spare', 1)],
-  hidden: [{ ...entry('solo', 10), enabled: false }, entry('main/small', 5), entry('spare', 1)],
-  gap: [entry('main', 10), { ...entry('solo', 7), enabled: false }, entry('spare', 5)],
-  lonely: [entry('solo', 10), entry('spare', 5)],
+  hidden: [{ ...entry('solo', 10), enabled: false }, entry('main', 5), entry('spare', 1)],
+  backed: [entry('main', 10), entry('open', 5)],
   alone: [entry('solo', 1)],
   keyless: [entry('open', 10), entry('spare', 5)],
   thrifty: [entry('capped', 10), entry('spare', 5)],
@@ -29,7 +25,7 @@ const MEMBERS = {
 const FILES = {
   providers: {
     providers: {
-      ...provider('main', { models: [{ name: 'main-model' }, { name: 'small' }] }),
+      ...provider('main'),
       ...provider('spare'),
       ...provider('solo'),
       ...provider('open', { api_key_required: false }),
@@ -53,16 +49,6 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([lab?.stop(), place?.[Symbol.asyncDispose]()]));
 beforeEach(() => lab.reset());
-
-async function runRelease(release: string, ids = lab.nodes.map(({ id }) => id)): Promise<void> {
-  const nodes = lab.nodes.filter(({ id }) => ids.includes(id));
-  async function apply(fields: object): Promise<void> {
-    for (const node of nodes) node.setup.put('release', (setup) => ({ ...setup, ...fields }));
-    await Promise.all(nodes.map((node) => node.restart()));
-  }
-  onTestFinished(() => apply({}));
-  await apply({ release });
-}
 
 async function lockedNodes(): Promise<readonly string[]> {
   const headers = { authorization: `Bearer ${lab.token('ops')}` };
@@ -91,224 +77,117 @@ const failing = (when: object, status = 403) => lab.upstreams.script([{ when, st
 const FORBIDDEN = { provider: 'main', contains: 'forbidden' };
 const NO_HARM = expect.not.stringMatching(/may have locked|has put \w+ into cooldown|failing run can put/);
 
-describe('a member that denies one prompt', () => {
-  test.for(['support', 'even'])('fails each such spec of rotation %s, and no node locks it', async (rotation) => {
-    await failing(FORBIDDEN);
-    const specs = ['one', 'forbidden two', 'three', 'forbidden four', 'forbidden five'].map((prompt) => spec(rotation, prompt));
-    expect(await gate({ specs })).toMatchObject({ exitCode: 1, said: ['error main'], locked: [], text: NO_HARM });
-  });
-
-  test('is not locked by a stream, or by an entry of routes', async () => {
-    await failing(FORBIDDEN);
-    const specs = [spec('support', '', { chat: { ...chat('support', 'forbidden'), stream: true } })];
-    const routes = [{ id: 'even', model: 'rotation/even', identities: ['bot'], expect: { prompt: 'forbidden too' } }];
-    expect(await gate({ specs, routes })).toMatchObject({ exitCode: 1, locked: [] });
-  });
-
-  test('is not locked after it has rejected another spec with 404', async () => {
-    await lab.upstreams.script([
-      { when: { provider: 'main', contains: 'image' }, status: 404 },
-      { when: FORBIDDEN, status: 403 },
-    ]);
-    const specs = ['image', 'a', 'b', 'c', 'd', 'e', 'f', 'forbidden'].map((prompt) => spec('support', prompt));
-    expect(await gate({ specs })).toMatchObject({ exitCode: 1, locked: [] });
-  });
-
-  test('only warns with a 400, after which the route fails over', async () => {
-    await failing(FORBIDDEN, 400);
-    expect(await gate({ specs: [spec('support', 'forbidden')] })).toMatchObject({ exitCode: 0, said: ['warning main'], locked: [] });
-  });
-
-  test('is not locked in a mixed cluster, whose older nodes still fail over', async () => {
-    await runRelease('0.99.87', ['web1', 'web2']);
-    await failing(FORBIDDEN);
-    const specs = [spec('support', 'forbidden one'), spec('support', 'forbidden two')];
-    expect(await gate({ specs })).toMatchObject({ exitCode: 1, locked: [] });
-    expect(await gate({ specs }, ['--quick', '--node', 'web1'])).toMatchObject({ exitCode: 0, locked: [] });
-  });
+test('a member that denies one prompt fails each such spec, and no node locks it', async () => {
+  await failing(FORBIDDEN);
+  const specs = ['one', 'forbidden two', 'three', 'forbidden four'].map((prompt) => spec('support', prompt));
+  expect(await gate({ specs })).toMatchObject({ exitCode: 1, said: ['error main'], locked: [], text: NO_HARM });
 });
 
-describe('a spec that expects a refusal', () => {
-  test('has no result if a member denies it, and is told to name the member', async () => {
-    await failing({ provider: 'solo', contains: 'forbidden' });
-    const result = await gate({ specs: [spec('alone', 'forbidden', { expect: { status: 429 } })] });
-    expect(result).toMatchObject({ exitCode: 2, locked: [], text: expect.stringContaining('Name that member as the model') });
-    const direct = spec('', 'forbidden', { chat: { model: 'solo/solo-model', prompt: 'forbidden' }, expect: { status: 403 } });
-    expect(await gate({ specs: [direct] })).toMatchObject({ exitCode: 0, locked: [] });
-  });
-
-  test('passes if the node refuses its caller, whose prompt no member gets, also beside a rejected key', async () => {
-    await failing({ provider: 'main' }, 401);
-    const specs = [
-      spec('support', 'secret of a guest', { as: 'guest', expect: { status: 400 } }),
-      spec('support', 'secret of nobody', { as: 'nobody', expect: { status: 401 } }),
-    ];
-    expect(await gate({ specs })).toMatchObject({ exitCode: 0, locked: [] });
-    expect(JSON.stringify(await Promise.all(['main', 'spare'].map((id) => lab.upstreams.requests(id))))).not.toContain('secret');
-  });
-
-  test('passes through the route after a 400', async () => {
-    await failing({ provider: 'solo', contains: 'forbidden' }, 400);
-    expect(await gate({ specs: [spec('alone', 'forbidden', { expect: { status: 429 } })] })).toMatchObject({ exitCode: 0, locked: [] });
-  });
+test('a spec that expects a refusal has no result if a member denies it, and is told to name the member', async () => {
+  await failing({ provider: 'solo', contains: 'forbidden' });
+  const result = await gate({ specs: [spec('alone', 'forbidden', { expect: { status: 429 } })] });
+  expect(result).toMatchObject({ exitCode: 2, locked: [], text: expect.stringContaining('Name that member as the model') });
 });
 
-describe('a denied control chat', () => {
-  const routes = [{ id: 'support', model: 'rotation/support', identities: ['bot', 'ops'] }];
-
-  test.for([{ words: ['--quick'] }, { words: [] }])('of every model is a warning if the spare passes: gate $words', async ({ words }) => {
-    await failing({ provider: 'main' }, 401);
-    const specs = ['support', 'small', 'even'].map((rotation) => spec(rotation, 'hi'));
-    const result = await gate({ specs, routes }, words);
-    expect(result).toMatchObject({ exitCode: 0, said: ['warning main'], locked: [], text: NO_HARM });
+test('a rejected key is a warning if the spare passes, also if the nodes refuse some callers of the route', async () => {
+  await failing({ provider: 'main' }, 401);
+  const specs = [
+    spec('support', 'hi'),
+    spec('support', 'secret of a guest', { as: 'guest', expect: { status: 400 } }),
+    spec('support', 'secret of nobody', { as: 'nobody', expect: { status: 401 } }),
+  ];
+  expect(await gate({ specs, routes: ['rotation/support'] })).toMatchObject({
+    exitCode: 0,
+    said: ['warning main'],
+    locked: [],
+    text: NO_HARM,
   });
+  expect(JSON.stringify(await Promise.all(['main', 'spare'].map((id) => lab.upstreams.requests(id))))).not.toContain('secret');
+});
 
-  test('of every model is a warning for routes alone, for members that take turns, and for a stream, which has no result', async () => {
-    await failing({ provider: 'main' }, 401);
-    const warned = { said: ['warning main'], locked: [] };
-    expect(await gate({ routes })).toMatchObject({ ...warned, exitCode: 0 });
-    expect(await gate({ specs: [spec('even', 'hi')] })).toMatchObject({ ...warned, exitCode: 0 });
-    const streamed = spec('support', '', { chat: { ...chat('support', 'hi'), stream: true } });
-    expect(await gate({ specs: [streamed] })).toMatchObject({ ...warned, exitCode: 2 });
+test('an old key on one node is red, and names that node', async () => {
+  await lab.inject('node-old-provider-key', { on: 'web2/main' });
+  const result = await gate({ specs: [spec('support', 'hi')], routes: ['rotation/support'] });
+  expect(result).toMatchObject({ exitCode: 1, said: ['error web2 main'], locked: [] });
+});
+
+test('a spare that needs no key gets no chat, so its denial locks nothing', async () => {
+  await failing({ provider: 'open' });
+  const result = await gate({ specs: [spec('backed', 'hi')] });
+  expect(result).toMatchObject({ exitCode: 0, said: [], locked: [], text: expect.stringContaining('the spare open') });
+});
+
+test('a provider that a direct chat locks is locked on one node, the report admits it, and the next gate adds none', async () => {
+  await failing({ provider: 'open', contains: 'forbidden' });
+  const specs = [spec('keyless', 'forbidden')];
+  const first = await gate({ specs });
+  expect(first).toMatchObject({ exitCode: 1, locked: [expect.any(String)], text: expect.stringContaining('may have locked open on web') });
+  expect(await gate({ specs })).toMatchObject({ exitCode: 1, locked: first.locked });
+});
+
+test('without a global token, only a caller whom the nodes refuse calls a route, unless the cluster is a lab', async () => {
+  await failing(FORBIDDEN);
+  const identities = IDENTITIES.slice(1);
+  const blind = await gate({ specs: [spec('support', 'forbidden')], identities });
+  expect(blind).toMatchObject({ exitCode: 2, said: [], locked: [], text: expect.stringContaining('add a global token') });
+  expect(await gate({ specs: [spec('support', 'hi', { as: 'guest', expect: { status: 400 } })], identities })).toMatchObject({
+    exitCode: 0,
   });
+  const inLab = await gate({ specs: [spec('support', 'hi')], identities, isLab: true });
+  expect(inLab).toMatchObject({ exitCode: 0, text: expect.stringContaining('a real cluster would give no result for rotation/support') });
+});
 
-  test('of every model fails a spec that the spare fails, and a route without a spare', async () => {
-    await lab.upstreams.script([...['main', 'solo'].map((id) => ({ when: { provider: id }, status: 401 })), { text: 'No comment' }]);
-    const wrong = await gate({ specs: [spec('support', 'hi', { expect: { content: { contains: 'hello' } } })] });
-    expect(wrong).toMatchObject({ exitCode: 1, locked: [] });
-    expect(await gate({ specs: [spec('alone', 'hi')] })).toMatchObject({ exitCode: 1, said: ['error solo'], locked: [] });
-    expect(await gate({ routes: [{ id: 'alone', model: 'rotation/alone' }] })).toMatchObject({
-      exitCode: 1,
-      said: ['error solo'],
-      locked: [],
+describe('over plain HTTP', () => {
+  let proxy: ForwardProxy;
+  beforeAll(async () => {
+    proxy = await startForwardProxy({
+      hosts: Object.fromEntries(lab.nodes.map(({ id, url }) => [`${id}.example.test:80`, Number(new URL(url).port)])),
     });
   });
-
-  test('of one model fails its route, because an application would lock the other models too', async () => {
-    await failing({ provider: 'main', model: 'small' });
-    const result = await gate({ specs: [spec('small', 'hi'), spec('support', 'hi')] }, []);
-    expect(result).toMatchObject({ exitCode: 1, said: ['error main'], locked: [], text: NO_HARM });
+  afterAll(() => proxy[Symbol.asyncDispose]());
+  const byName = () => ({
+    nodes: lab.nodes.map(({ id }) => ({ id, url: `http://${id}.example.test` })),
+    entry: undefined,
+    proxy: proxy.url,
   });
+  const specs = [spec('hidden', 'hi')];
 
-  test('on one node is red, and names that node', async () => {
-    await lab.inject('node-old-provider-key', { on: 'web2/main' });
-    const result = await gate({ specs: [spec('support', 'hi')], routes });
-    expect(result).toMatchObject({ exitCode: 1, said: [expect.stringMatching(/^error.* web2/)], locked: [] });
-  });
-
-  test('of a spare changes nothing, until the first choice rejects a spec', async () => {
-    await lab.upstreams.script([
-      { when: { provider: 'spare' }, status: 401 },
-      { when: FORBIDDEN, status: 400 },
-    ]);
-    expect(await gate({ specs: [spec('support', 'hi')], routes })).toMatchObject({ exitCode: 0, locked: [] });
-    expect(await gate({ specs: [spec('support', 'forbidden')] })).toMatchObject({ exitCode: 1, locked: [] });
-  });
-});
-
-describe('a lock that no direct chat can foresee stays on one node, and the report admits it', () => {
-  const admits = (id: string) => expect.stringContaining(`this run may have locked ${id} on web`);
-
-  test('for a spec that calls two routes', async () => {
-    await failing(FORBIDDEN);
-    const steps = (prompt: string) => [{ chat: chat('alone', 'hi') }, { chat: chat('support', prompt) }];
-    const specs = ['forbidden one', 'forbidden two'].map((name) => ({ name, as: 'bot', steps: steps(name) }));
-    const result = await gate({ specs });
-    expect(result).toMatchObject({ locked: [expect.any(String)], text: admits('main') });
-    expect(result.exitCode).not.toBe(0);
-  });
-
-  test('except without a global token, which the report says', async () => {
-    await failing(FORBIDDEN);
-    const result = await gate({ specs: [spec('support', 'forbidden')], identities: IDENTITIES.slice(1) });
-    expect(result.text).toContain('may also have locked a provider');
-  });
-
-  test('for a provider that a direct chat locks', async () => {
-    await failing({ provider: 'open', contains: 'forbidden' });
-    const result = await gate({ specs: [spec('keyless', 'forbidden')] });
-    expect(result).toMatchObject({ exitCode: 1, locked: [expect.any(String)], text: admits('open') });
-  });
-});
-
-describe('over plain HTTP, where any member may be disabled', () => {
-  async function gateByName(specs: readonly object[], routes: readonly (string | object)[] = [], words = ['--quick']) {
-    const hosts = Object.fromEntries(lab.nodes.map(({ id, url }) => [`${id}.example.test:80`, Number(new URL(url).port)]));
-    await using proxy = await startForwardProxy({ hosts });
-    const nodes = lab.nodes.map(({ id }) => ({ id, url: `http://${id}.example.test` }));
-    return await gate({ specs, routes, nodes, entry: undefined, proxy: proxy.url }, words);
+  async function doctorLine(keys: object) {
+    await place.write('aisbf-check.yaml', JSON.stringify({ ...byName(), identities: IDENTITIES, specs, ...keys }));
+    const lines = JSON.parse((await place.runWith(lab.env, 'doctor', '--json', '--no-lab')).stdout);
+    return lines.find(({ title }: { title: string }) => title === 'members of routes');
   }
 
-  test('a denied prompt fails, and a rejected key of a spare does not', async () => {
-    await lab.upstreams.script([
-      { when: { provider: 'spare' }, status: 401 },
-      { when: FORBIDDEN, status: 403 },
-    ]);
-    expect(await gateByName([spec('support', 'hi')])).toMatchObject({ exitCode: 0, locked: [] });
-    expect(await gateByName([spec('support', 'forbidden')])).toMatchObject({ exitCode: 1, locked: [] });
-  });
-
-  test('a denied model behind a disabled member is not taken for a spare, and a rejected key there locks one node at most', async () => {
-    await failing({ provider: 'main', model: 'small' });
-    expect(await gateByName([spec('hidden', 'hi')])).toMatchObject({ exitCode: 2, locked: [] });
-    await failing({ provider: 'main' }, 401);
-    const result = await gateByName([spec('hidden', 'hi')]);
-    expect(result).toMatchObject({ locked: [expect.any(String)], text: expect.stringContaining('this run may have locked main') });
-  });
-
-  test('an old key on one node is one finding with node and provider, for a spec and its route together', async () => {
-    await lab.inject('node-old-provider-key', { on: 'web2/main' });
-    const result = await gateByName([spec('support', 'hi')], ['rotation/support']);
-    expect(result).toMatchObject({ exitCode: 1, said: ['error web2 main'], locked: [] });
-  });
-
-  test('two routes of that provider do not make it a node that fails every chat', async () => {
-    await lab.inject('node-old-provider-key', { on: 'web2/main' });
-    const result = await gateByName([spec('support', 'hi')], ['rotation/support', 'rotation/even']);
-    expect(result).toMatchObject({ exitCode: 1, said: ['error web2 main'], locked: [] });
-  });
-
-  test('a disabled member with a rejected key changes nothing', async () => {
-    await failing({ provider: 'solo' }, 401);
-    const twoRoutes = { name: 'two routes', as: 'bot', steps: [{ chat: chat('support', 'hi') }, { chat: chat('hidden', 'hi') }] };
-    expect(await gateByName([spec('hidden', 'secret'), twoRoutes])).toMatchObject({ exitCode: 0, said: [], locked: [] });
-    expect(JSON.stringify(await lab.upstreams.requests('solo'))).not.toContain('secret');
-  });
-
-  test('a first choice with a rejected key is told from that by a chat that locks one node, and no later run adds one', async () => {
-    await failing({ provider: 'main' }, 401);
-    const specs = ['support', 'small', 'even'].map((rotation) => spec(rotation, 'hi'));
-    const first = await gateByName(specs);
-    expect(first).toMatchObject({ exitCode: 0, locked: [expect.any(String)], text: expect.stringContaining('may have locked main') });
-    expect(first.said).toContain('warning main');
-    expect(await gateByName(specs)).toMatchObject({ exitCode: 0, locked: first.locked });
-  });
-
-  test('the node with that lock shows who serves for a run that tests only another node', async () => {
-    await failing({ provider: 'main' }, 401);
-    for (const node of ['web2', 'web1']) {
-      const result = await gateByName([spec('support', 'hi')], [], ['--quick', '--node', node]);
-      expect(result).toMatchObject({ exitCode: 0, locked: ['web2'], text: expect.not.stringContaining('locked on a node') });
-    }
-  });
-
-  test('the spare behind a disabled one stands in for a first choice with a rejected key', async () => {
-    await failing({ provider: 'main' }, 401);
-    const routes = [{ id: 'gap', model: 'rotation/gap', identities: ['bot'] }];
-    expect(await gateByName([spec('gap', 'secret')], routes)).toMatchObject({ exitCode: 0, locked: [expect.any(String)] });
-    expect(JSON.stringify(await lab.upstreams.requests('solo'))).not.toContain('secret');
-  });
-
-  test('no such chat is sent after a 403, because applications may call another model of that provider', async () => {
+  test('a gate needs readRotations, which a lab does not, and then passes over a disabled member that denies every chat', async () => {
     await failing({ provider: 'solo' });
-    expect(await gateByName([spec('lonely', 'hi')])).toMatchObject({ exitCode: 2, locked: [] });
+    expect(await gate({ ...byName(), specs })).toMatchObject({ exitCode: 2, text: expect.stringContaining('readRotations: true') });
+    for (const keys of [{ readRotations: true }, { isLab: true }])
+      expect(await gate({ ...byName(), specs, ...keys })).toMatchObject({ exitCode: 0, said: [], locked: [] });
   });
 
-  test('no member gets a spec if only one model is denied', async () => {
-    await failing({ provider: 'main', model: 'small' }, 401);
-    const result = await gateByName([spec('small', 'secret')]);
-    expect(result).toMatchObject({ exitCode: 2, locked: [], text: expect.stringContaining('only over HTTPS') });
-    expect(JSON.stringify(await Promise.all(['main', 'spare'].map((id) => lab.upstreams.requests(id))))).not.toContain('secret');
+  test('doctor says what the gate lacks', async () => {
+    const lacks = (change: string) => ({ state: 'problem', detail: expect.stringContaining(change) });
+    expect(await doctorLine({})).toMatchObject(lacks('set readRotations: true'));
+    expect(await doctorLine({ identities: IDENTITIES.slice(1), readRotations: true })).toMatchObject(lacks('add a global token'));
+    expect(await doctorLine({ identities: IDENTITIES.slice(1), authentication: false })).toMatchObject(lacks('mcp.autoselect_tokens'));
+    expect(await doctorLine({ readRotations: true })).toMatchObject({ state: 'ok' });
+  });
+
+  test('init writes readRotations as a comment, and names it', async () => {
+    const addresses = byName().nodes.map(({ url }) => url);
+    const { stderr } = await place.runWith(
+      lab.env,
+      'init',
+      'new.yaml',
+      '--proxy',
+      proxy.url,
+      '--token-env',
+      'AISBF_TOKEN_OPS',
+      '--from',
+      ...addresses,
+    );
+    expect(stderr).toContain('uncomment the line "readRotations: true"');
+    expect(await readFile(join(place.folder, 'new.yaml'), 'utf8')).toContain('\n# readRotations: true\n');
   });
 });
 

@@ -139,8 +139,8 @@ async function expectRouteToServe(rotation: string): Promise<void> {
 }
 
 describe.for([
-  ['where the run reads the switches', onLoopback],
-  ['over plain HTTP', overPlainHttp],
+  ['on loopback', onLoopback],
+  ['over plain HTTP with readRotations', () => ({ ...overPlainHttp(), readRotations: true })],
 ] as const)('%s', ([, access]) => {
   test('neither a disabled member nor a last resort gets a spec, also behind an inner route, and nothing warns', async () => {
     await lab.upstreams.script(['old', 'paid'].map((id) => ({ when: { provider: id, contains: PROMPT }, text: 'No comment' })));
@@ -208,20 +208,21 @@ test('where the run reads the switches, a disabled member gets no chat at all, a
   expect([await lab.upstreams.count('old'), (await promptsTo('main')) > 0]).toEqual([before, true]);
 });
 
-test('over plain HTTP, a spec goes only through a route whose members look alike, and a remark names HTTPS', async () => {
-  const result = await specGate(overPlainHttp(), 'twins');
-  expect(result).toMatchObject({ exitCode: 0, findings: [] });
-  expect(result.text).toMatch(/rotation\/twins could get tests only through the route.*HTTPS/);
-  expect([await promptsTo('twin'), await promptsTo('main')]).toEqual([0, 3]);
-  expect(proxy.requests.filter((line) => line.includes('/mcp'))).toEqual([]);
+test('over plain HTTP, a run calls no MCP tool and no route, and with readRotations a disabled member that looks like its peer gets no spec', async () => {
+  const before = proxy.requests.length;
+  expect(await specGate(overPlainHttp(), 'twins')).toMatchObject({ exitCode: 2, findings: [] });
+  expect([proxy.requests.slice(before).filter((line) => line.includes('/mcp')), await promptsTo('main')]).toEqual([[], 0]);
+  expect(await specGate({ ...overPlainHttp(), readRotations: true }, 'twins')).toMatchObject({ exitCode: 0, findings: [] });
+  expect(await promptsTo('twin')).toBe(0);
 });
 
-test('a disabled member gets no spec if the nodes refuse the MCP tool, or if no global token is declared', async () => {
+test('no member gets a spec if the nodes refuse the MCP tool, or if no global token is declared', async () => {
   const nodes = await Promise.all(lab.nodes.map(async ({ id, url }) => ({ id, url: await startWithoutMcp(url) })));
   const refused = await gate({ nodes, specs: [specOn('switched')] }, '--check', 'specs', ...INVENTORY);
-  expect(refused).toMatchObject({ exitCode: 0, findings: [], notTested: expect.arrayContaining([SWITCHES_AREA]) });
-  expect(await specGate({ ...onLoopback(), identities: [BOT] }, 'switched')).toMatchObject({ exitCode: 0, findings: [] });
-  expect(await promptsTo('old')).toBe(0);
+  expect(refused).toMatchObject({ exitCode: 2, findings: [], notTested: expect.arrayContaining([SWITCHES_AREA]) });
+  expect(JSON.stringify(refused.inconclusive)).toContain('mcp.autoselect_tokens');
+  expect(await specGate({ ...onLoopback(), identities: [BOT] }, 'switched')).toMatchObject({ exitCode: 2, findings: [] });
+  expect([await promptsTo('old'), await promptsTo('main')]).toEqual([0, 0]);
 });
 
 const withoutSwitches = withEntries((one) => omit(one, ['enabled', 'last_resort']));
