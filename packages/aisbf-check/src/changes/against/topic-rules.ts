@@ -25,7 +25,11 @@ export const TOPIC_RULES: Readonly<Record<ComparedTopic, TopicRule>> = {
   providers: { itemNoun: 'provider', needs: 'global', isRequired: true },
   models: { itemNoun: 'the model list of provider', fieldNoun: 'model', isRequired: true },
   rotations: { itemNoun: 'rotation', fieldNoun: 'member', valueNoun: 'weight', needs: 'global', isRequired: true },
-  switches: { itemNoun: 'a switch on', needs: 'global', whyUnread: 'that needs HTTPS, and a global token that may call /mcp' },
+  switches: {
+    itemNoun: 'a switch on',
+    needs: 'global',
+    whyUnread: 'that needs HTTPS or readRotations: true, and a global token that may call /mcp',
+  },
   autoselects: { itemNoun: 'autoselect', needs: 'global', isRequired: true },
   'disabled-providers': { itemNoun: 'manually disabled provider', needs: 'mysql' },
   schema: { itemNoun: 'table', fieldNoun: 'column', needs: 'mysql', isRequired: true, isPartial: true },
