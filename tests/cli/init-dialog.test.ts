@@ -8,6 +8,7 @@ import { runInitDialog } from '../../packages/aisbf-check/src/cli/init/run-dialo
 import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { httpServer } from '../runner/support/servers.js';
 import { CLOSED_URL } from '../support/closed-url.js';
+import { startForwardProxy } from '../support/forward-proxy.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';
 
 const FILE = 'aisbf-check.yaml';
@@ -278,4 +279,21 @@ test.each([
   ]);
   await run(script);
   expect(script.seen).toContainEqual(expect.stringContaining(said));
+});
+
+test.for([
+  { version: '0.100.0', answer: 'yes', line: '\nreadRotations: true\n', isAsked: true },
+  { version: '0.100.0', answer: 'no', line: '\n# readRotations: true\n', isAsked: true },
+  { version: '0.99.87', answer: 'yes', line: '\n# readRotations: true\n', isAsked: false },
+])('over plain HTTP on $version, the answer $answer decides on readRotations: $isAsked', async ({ version, answer, line, isAsked }) => {
+  await using node = await startTinyNode({ pages: { '/version': { version } } });
+  await using proxy = await startForwardProxy({ hosts: { 'n1.example.test:80': Number(new URL(node.url).port) } });
+  const { dialog, seen } = scripted([
+    ['Addresses of the nodes', 'http://n1.example.test'],
+    ['read the rotations', answer],
+  ]);
+  const discovery = createDiscovery(ENV, new AbortController().signal, { file: FILE, caFiles: [], proxy: proxy.url });
+  const answers = await runInitDialog({ dialog, discovery, isSet: (name) => name in ENV, problemOf: () => undefined }, () => undefined);
+  expect(clusterText(answers, 's')).toContain(line);
+  expect(seen.some((text) => text.includes('can hold an API key'))).toBe(isAsked);
 });

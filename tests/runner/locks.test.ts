@@ -169,7 +169,9 @@ describe('over plain HTTP', () => {
     const lacks = (change: string) => ({ state: 'problem', detail: expect.stringContaining(change) });
     expect(await doctorLine({})).toMatchObject(lacks('set readRotations: true'));
     expect(await doctorLine({ identities: IDENTITIES.slice(1), readRotations: true })).toMatchObject(lacks('add a global token'));
-    expect(await doctorLine({ identities: IDENTITIES.slice(1), authentication: false })).toMatchObject(lacks('mcp.autoselect_tokens'));
+    expect(await doctorLine({ identities: [], authentication: false, specs: [{ name: 'a', chat: chat('hidden', 'hi') }] })).toMatchObject(
+      lacks('mcp.autoselect_tokens'),
+    );
     expect(await doctorLine({ readRotations: true })).toMatchObject({ state: 'ok' });
   });
 

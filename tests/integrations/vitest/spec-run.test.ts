@@ -90,6 +90,13 @@ test('retries count against the budget', async () => {
   expect(node.requests.length - before).toBe(budget);
 });
 
+test('a retry sends nothing that the first run withheld', async () => {
+  const halfCharacter = 'name: a, as: nobody, chat: { model: rotation/r, prompt: "cut \\ud83d" }';
+  const { outcome, retry } = await run(halfCharacter, 'allow: [spends]');
+  const before = node.requests.length;
+  expect([outcome.message, await retry(1), node.requests.length]).toEqual([expect.stringContaining('not sent'), outcome, before]);
+});
+
 test('other checks run only if the options name them', async () => {
   const earlier = node.requests.length;
   const countListings = (): number => node.requests.slice(earlier).filter((request) => request.endsWith('/models')).length;
