@@ -73,7 +73,9 @@ test('writes a file that doctor accepts, and overwrites it only with --force', a
   expect(ran).toMatchObject({
     exitCode: 0,
     stdout: '',
-    stderr: 'Wrote specs/cluster.yaml, with a first spec.\nWrote aisbf-check.yaml. Next: aisbf-check doctor',
+    stderr:
+      'Wrote specs/cluster.yaml, with a first spec.\nWrote aisbf-check.yaml. Next: aisbf-check doctor\n' +
+      'If your application has tests that call a model, let them be the gate: aisbf-check gate --quick --allow spends -- YOUR COMMAND',
   });
   expect(await place.runWith(env, 'doctor')).toMatchObject({ exitCode: 0 });
   expect(await place.runWith(env, 'diagnose')).toMatchObject({ exitCode: 0 });
@@ -112,7 +114,7 @@ test.for([
   await using place = await aWorkspace();
   const manifest = (script: string): string => JSON.stringify({ scripts: { test: script } }, null, '\t');
   writeFileSync(join(place.folder, 'package.json'), manifest(before));
-  expect((await place.runWith(ONE_NODE, 'init', '--from-env', '--suite')).stderr).toMatch(/Next: .*npx vitest run$/);
+  expect((await place.runWith(ONE_NODE, 'init', '--from-env', '--suite')).stderr).toMatch(/Next: .*npx vitest run$/m);
   expect(readFileSync(join(place.folder, 'package.json'), 'utf8')).toBe(manifest(after));
 });
 

@@ -14,6 +14,11 @@ export type UnmetExpectation = {
 export const FORCED_CALL_DEFECTS = ['no-call', 'no-named-call', 'broken-arguments'] as const;
 export type ForcedCallDefect = (typeof FORCED_CALL_DEFECTS)[number];
 
+export const MISSED_KINDS = ['finishReason', 'toolCall', 'forbiddenToolCall', 'maxLatencyMs', 'maxFirstTokenMs'] as const;
+
+/** How a response differed from one that a command passes with. The value is the wrong finish reason, a tool's name, or a time limit. */
+export type MissedExpectation = { readonly kind: (typeof MISSED_KINDS)[number]; readonly value: string };
+
 export interface SpecKind {
   readonly code: /* A well-formed response did not meet an expectation. */
     | 'unmet-expectation'
@@ -58,5 +63,15 @@ export interface SpecKind {
     readonly failingMembers: readonly string[];
     /** The providers at which a call of this test failed. More failures could make AISBF disable them, so a repetition needs `allow: [harm]`. */
     readonly failedProviders: readonly string[];
+    /** Set in the results of the command after `--`. Only those have the following fields. */
+    readonly isOfCommand: boolean;
+    /** The request that made the command fail. `event` is the key of the probe whose response holds it. */
+    readonly decidingRequest: { readonly event: string; readonly missed?: MissedExpectation };
+    /** True if the command has failed although no response stands out. */
+    readonly hasValidResponses: boolean;
+    /** What a repeat of the failure costs on one target. */
+    readonly requestsOfRepeat: number;
+    /** The variables that the command did not get, because they hold a secret of the cluster file. */
+    readonly removedVariables: readonly string[];
   };
 }

@@ -1,21 +1,42 @@
+import { commandSpecOf } from './command-probe.js';
 import type { Allowance } from './effect.js';
 import { isExported } from './exported.js';
 import { imitatedFile, type LabOrigin, labCommand } from './lab-origin.js';
 import { shellQuote } from './shell-quote.js';
+import type { Spec } from './spec.js';
 
 interface CommandTarget {
   readonly file?: string | undefined;
   readonly lab?: LabOrigin | undefined;
+  readonly specs?: readonly Spec[] | undefined;
+  readonly identities?: readonly { readonly kind: string }[];
 }
+
+/** Returns the end of a line that runs the user's command again. A record does not hold its words. */
+export function testCommandWords(cluster: CommandTarget, subcommand: string): readonly string[] {
+  const spec = commandSpecOf(cluster);
+  if (spec === undefined) return [];
+  const users = cluster.identities?.filter(({ kind }) => kind === 'user');
+  // `replay` takes the identity from the record.
+  const identity = subcommand === 'replay' || users?.length === 1 ? [] : ['--identity', shellQuote(spec.identities.join())];
+  return [...identity, ...(spec.mayForwardToken ? ['--may-forward-token'] : []), '-- YOUR COMMAND'];
+}
+
+/** A filter would leave the command out. */
+const FILTERS = ['--check', '--spec', '--identity'];
 
 /**
  * Returns a command line for the cluster of a run. Without its file, a command from a run on staging would test production.
  * A lab that has ended is started again. A command that only reads records needs no lab, so its caller passes only `file`.
  * @param words are already quoted for the shell
  */
-export function toolCommand({ file, lab }: CommandTarget, ...words: readonly string[]): string {
-  if (lab?.endsWithCommand === true) return [labCommand(lab), ...words].join(' ');
-  return ['aisbf-check', ...words, ...(file === undefined ? [] : ['--cluster', shellQuote(file)])].join(' ');
+export function toolCommand(cluster: CommandTarget, ...words: readonly string[]): string {
+  const { file, lab } = cluster;
+  const [subcommand = ''] = words[0]?.split(' ', 1) ?? [];
+  const runsTests = ['gate', 'diagnose', 'replay'].includes(subcommand) && !words.some((word) => FILTERS.includes(word));
+  const last = runsTests ? testCommandWords(cluster, subcommand) : [];
+  if (lab?.endsWithCommand === true) return [labCommand(lab), ...words, ...last].join(' ');
+  return ['aisbf-check', ...words, ...(file === undefined ? [] : ['--cluster', shellQuote(file)]), ...last].join(' ');
 }
 
 export const allowOption = (allow: readonly Allowance[]): readonly string[] =>

@@ -67,6 +67,11 @@ function describeBadResponse(
  * @example expected `the content to contain "30 days"`, received `[text removed] (status 200, 412 bytes, finish reason stop)`
  */
 export function shareableMismatch(ctx: CheckContext, spec: Spec, { data }: TestResult, observation: Observation | undefined): Mismatch {
+  if (spec.isCommand)
+    return mismatch(
+      'the command to pass',
+      observation === undefined ? 'a failure' : `a failure after ${describeShareableResponse(observation)}`,
+    );
   const isFailedLine: IsFailedLine = ({ at }) => at.line === data['line'] && at.column === data['column'];
   const steps = [...spec.steps, ...spec.cleanup];
   const failedStep = steps.find((step) => isFailedLine(step) || conditionsOf(step).some(isFailedLine));

@@ -53,7 +53,10 @@ export function shareableRecord(record: RunRecord, facts: PublicFacts): RunRecor
     started: forService(started, STARTED_FIELDS, { cluster: shareableCluster(started.cluster, facts) }),
     ...(decided && { decided: forService(decided, DECIDED_FIELDS) }),
     ...(planned && { planned: forService(planned, PLANNED_FIELDS) }),
-    observations: observations.map((observation) => shareableObservation(observation, started.cluster, facts)),
+    // The events of a command hold its requests whole.
+    observations: observations
+      .filter(({ question }) => question.kind !== 'command')
+      .map((observation) => shareableObservation(observation, started.cluster, facts)),
     ...(repeated && { repeated: repeated.map((event) => forService(event, REPEATED_FIELDS)) }),
     ...(ended && { ended: shareableEnd(ended) }),
     ...(merged && { merged: { by: merged.by, parts: merged.parts.map((part) => shareableRecord(part, facts)) } }),

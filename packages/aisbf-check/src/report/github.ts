@@ -87,9 +87,9 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
         .map((finding) => [finding.title, ...differencesFor(document, finding).map(differenceLine), ...adviceLines(finding)])
         .map((lines) => lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n'));
       const { file, at, targets } = failureDetails({ ...first, cases: ofSpec.flatMap(({ cases }) => cases) }, view);
-      const position = `file=${escapeProperty(posix.join(folder, file))},line=${at.line},col=${at.column}`;
+      const position = 'isCommand' in spec ? '' : `file=${escapeProperty(posix.join(folder, file))},line=${at.line},col=${at.column},`;
       const message = escapeMessage(terminalText([...blocks, ...advice].join('\n\n')));
-      return `::${spec.severity} ${position},title=${escapeProperty(titleOf(targets))}::${message}\n`;
+      return `::${spec.severity} ${position}title=${escapeProperty(titleOf(targets))}::${message}\n`;
     })
     .join('');
 }

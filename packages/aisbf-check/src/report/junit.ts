@@ -101,7 +101,7 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   const { id, test, result } = judged;
   const failure = caseFailure(judged, view);
   testCase.className(spec.file).name(specTestName(test));
-  setPosition(testCase, failure?.file ?? spec.file, failure?.at ?? spec.at);
+  if (!spec.isCommand) setPosition(testCase, failure?.file ?? spec.file, failure?.at ?? spec.at);
   testCase.time((specDataOf(result).latencyMs ?? 0) / 1000);
   // Passed tests get no properties, because thousands of properties make building the file slow. Their names have the same information.
   const properties = result.status === 'pass' ? {} : { id, node: test.node, entry: test.entry, identity: test.identity };

@@ -36,6 +36,8 @@ export interface PlanDocument {
   readonly pace?: { readonly chatsPerMinute: number; readonly usualWaitMinutes: number; readonly fewestWaitMinutes: number };
   /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
+  /** The name of the test of the command after `--`. Its estimates count one chat of that command. */
+  readonly command?: string;
   readonly budget: Budget | null;
   /** The limit that chats without their own get. Without it, the tokens and the cost of `worstCase` are estimates. */
   readonly maxAnswerTokens?: number;

@@ -153,6 +153,15 @@ const rangeLine = ({ fewest, usual }: PlanDocument): readonly string[] =>
       ]
     : [];
 
+function commandLine({ command, cells }: PlanDocument): readonly string[] {
+  const tests = cells.filter(({ spec }) => spec !== undefined && spec === command);
+  const chatsIn = (estimate: keyof Estimates): number => sum(tests.map((test) => test[estimate].completions));
+  const chats = `${rangeStart(chatsIn('fewest'), chatsIn('usual'))}${plural(chatsIn('usual'), 'chat')}`;
+  return chatsIn('usual') === 0
+    ? []
+    : [`Each chat of ${command} costs ${chats}. The plan does not run the command, and counts one such chat.`];
+}
+
 const BOUND_LINE = 'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation.';
 const ALL_LINE = '--all lists each test with its upper bound, and the checks that do not apply.';
 
@@ -186,6 +195,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       ...identityBudgetLine(document),
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
       ...unknownProvidersLine(document),
+      ...commandLine(document),
       ...repeatsLine(document),
       ...rangeLine(document),
       ...(showsBound ? [BOUND_LINE] : []),

@@ -27,6 +27,8 @@ export interface Progress {
   pending(descriptions: readonly string[]): void;
   /** Shows the limit for which the run stands still, until it is called without one. */
   paceWait(limit?: PaceWait['limit']): void;
+  /** Shows what the user's command does in the status line, and keeps the line of a run that has ended. */
+  command(text: string, hasEnded: boolean): void;
   note(text: string): void;
   /** Reports the announced findings that are not among the final ones. This happens if the cluster changed during the run. */
   revise(final: readonly Finding[]): void;
@@ -104,17 +106,19 @@ export function createProgress(out: ProgressStream): Progress {
   let waitingFor: readonly string[] = [];
   let paceWait: string | undefined;
   let hasAnnouncedPace = false;
+  let commandText: string | undefined;
   const showStatus = (): void => {
     const activity = waitingFor.length === 0 ? lastTarget : `waiting for ${listNames(waitingFor)}`;
     const parts = paceWait === undefined ? [`${sent} sent, ${plural(completions, 'chat')}`, activity] : [paceWait];
-    show([tally.text, ...parts].filter(Boolean).join(' · '));
+    show([tally.text, commandText, ...parts].filter(Boolean).join(' · '));
   };
   const tally = new TestTally({ onChange: out.isTTY === true ? showStatus : undefined });
   let logTimer: NodeJS.Timeout | undefined;
   let loggedCount: string | undefined;
   const logCount = (): void => {
-    if (tally.text !== undefined && tally.text !== loggedCount) note(tally.text);
-    loggedCount = tally.text;
+    const text = [tally.text, commandText].filter(Boolean).join(' · ');
+    if (text !== '' && text !== loggedCount) note(text);
+    loggedCount = text;
   };
   const announcedStores = new Set<string>();
   const onObservation = (observation: Observation): void => {
@@ -124,7 +128,7 @@ export function createProgress(out: ProgressStream): Progress {
       announce(`seen: ${store} refused a connection`);
     }
     const { question, outcome } = observation;
-    if (outcome.kind === 'withheld' || out.isTTY !== true) return;
+    if (outcome.kind === 'withheld' || question.kind === 'command' || out.isTTY !== true) return;
     sent += 1;
     if (question.kind === 'http' && question.chat !== undefined) completions += 1;
     const { node, entry } = question.factors;
@@ -140,6 +144,11 @@ export function createProgress(out: ProgressStream): Progress {
       if (announcedFindings.some(({ id }) => id === finding.id)) return;
       announcedFindings.push(finding);
       announce(earlyFindingText(finding));
+    },
+    command(text, hasEnded) {
+      commandText = hasEnded ? undefined : text;
+      if (hasEnded) note(text);
+      showStatus();
     },
     pending(descriptions) {
       waitingFor = descriptions;

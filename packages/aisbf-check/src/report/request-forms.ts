@@ -1,5 +1,6 @@
 import { isPlainObject } from 'es-toolkit';
 import { chatThatWritesUsage, isUsageCount } from '../checks/verify/shared-database/usage-rows.js';
+import { isOfCommand } from '../diagnose/facts/spec-cases.js';
 import type { DeclarationName } from '../engine/declare.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
@@ -45,7 +46,9 @@ function testedCustomPrompt({ view, entry }: Traffic): boolean {
 const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
   view.cases.some(
     (judged) =>
-      judged.test.entry === entry && isConclusive(judged) && specOf(judged, view)?.steps.some(({ action }) => action.kind === 'chat'),
+      judged.test.entry === entry &&
+      isConclusive(judged) &&
+      (isOfCommand(judged) || specOf(judged, view)?.steps.some(({ action }) => action.kind === 'chat')),
   );
 
 const countsUsage = ({ view, entry }: Traffic): boolean =>

@@ -1,5 +1,6 @@
 import { omit, uniq } from 'es-toolkit';
 import { DEFAULT_CLUSTER_FILE } from '../cluster-file/find-cluster-file.js';
+import { isOfCommand } from '../diagnose/facts/spec-cases.js';
 import { observationsOf } from '../judge/observer/timing-failures.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Effect } from '../model/effect.js';
@@ -32,12 +33,15 @@ function gateCommand(run: Assessment, file: string, isAnonymous: boolean): strin
   const isOfSpec = (judged: JudgedCase): boolean => specNameOf(judged) !== undefined;
   const areSpecsEnough = byFinding.every((cases) => cases.length === 0 || (!isAnonymous && cases.some(isOfSpec)));
   const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
+  const target = file === DEFAULT_CLUSTER_FILE ? {} : { file };
+  const { specs, identities } = view.ctx.cluster;
+  if (cases.some(isOfCommand)) return toolCommand({ ...target, specs, identities }, 'gate', ...allowOption(['spends']));
   const selection = areSpecsEnough
     ? uniq(cases.flatMap((judged) => specNameOf(judged) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
     : ['--check', shellQuote(uniq(cases.map(({ test }) => test.check)).join(','))];
   const needed = cases.flatMap((judged) => effectsNeededBy(judged, view));
   const allow = (['spends', 'mutates'] as const).filter((effect) => needed.includes(effect));
-  return toolCommand(file === DEFAULT_CLUSTER_FILE ? {} : { file }, 'gate', ...selection, ...allowOption(allow));
+  return toolCommand(target, 'gate', ...selection, ...allowOption(allow));
 }
 
 /**
@@ -46,12 +50,12 @@ function gateCommand(run: Assessment, file: string, isAnonymous: boolean): strin
  */
 export function verifyCommandForLab(run: Assessment, recordPath: string, { isAnonymous = false } = {}): string | undefined {
   const { cluster } = run.view.ctx;
-  const { lab, file } = cluster;
+  const { lab } = cluster;
   if (lab === undefined) return undefined;
   const realFile = imitatedFile(lab);
   if (realFile !== undefined) return gateCommand(run, realFile, isAnonymous);
   // No real cluster has the tests of this lab. Its repair is to leave the faults out, and a new lab has other addresses.
   const repaired = { ...lab, options: omit(lab.options, ['fault']) };
   const otherCluster = lab.endsWithCommand === true ? ['--other-cluster'] : [];
-  return toolCommand({ file, lab: repaired }, 'replay', shellQuote(recordPath), ...otherCluster, ...permissionsOfRun(cluster));
+  return toolCommand({ ...cluster, lab: repaired }, 'replay', shellQuote(recordPath), ...otherCluster, ...permissionsOfRun(cluster));
 }

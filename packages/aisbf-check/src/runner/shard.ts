@@ -46,6 +46,7 @@ const modelsByRoute = memoizePerObject(
 const modelsByStep = memoizePerObject(({ cluster }: CheckContext) => new Map(specCalls(cluster).map(({ step, model }) => [step, model])));
 
 function keyOfSpec(ctx: CheckContext, spec: Spec): GroupKey {
+  if (spec.isCommand) return COMMON;
   const keys = allStepsOf(spec)
     .filter(({ effect }) => effect !== 'read')
     .map((step) => (step.effect === 'spends' ? keyOfModel(modelsByStep(ctx).get(step)) : COMMON));

@@ -4,7 +4,7 @@ import type { CheckContext } from '../../src/engine/check.js';
 import { judgeCase } from '../../src/engine/judge-case.js';
 import { destinationName } from '../../src/model/key.js';
 import type { HttpResponse, Observation, Outcome } from '../../src/model/observation.js';
-import type { HttpRequest, ProbeRequest } from '../../src/model/probe-request.js';
+import type { CommandRequest, HttpRequest, ProbeRequest } from '../../src/model/probe-request.js';
 import { specsOf } from '../../src/specs/file/load-specs.js';
 import { context } from '../checks/context.js';
 import { answered } from '../checks/outcomes.js';
@@ -46,10 +46,13 @@ function healthyOutcome(request: ProbeRequest): Outcome {
 /** Returns undefined for the response of a healthy node. `count` is the number of requests of the spec's steps before this one. */
 export type Script = (request: HttpRequest, target: string, count: number) => Outcome | undefined;
 
+/** Returns what the command after `--` does next. */
+export type SimulatedCommand = (request: CommandRequest, seen: ReadonlyMap<string, Observation>) => Outcome;
+
 const isOfStep = ({ step }: HttpRequest): boolean => step?.source !== undefined;
 
 /** Runs the first test of a spec without a network. On its simulated clock, each response takes 10 ms. */
-export function simulate(keys: string, script: Script = () => undefined, settings: Settings = {}) {
+export function simulate(keys: string, script: Script = () => undefined, settings: Settings = {}, command?: SimulatedCommand) {
   const ctx = contextWithSpec(keys, settings);
   const [testCase = { check: specs.id }] = specs.cells(ctx);
   const seen = new Map<string, Observation>();
@@ -62,7 +65,7 @@ export function simulate(keys: string, script: Script = () => undefined, setting
     for (const question of state.value) {
       if (seen.has(question.key)) continue;
       if (seen.size > 500) throw new Error('The test never stops sending requests.');
-      let outcome = healthyOutcome(question);
+      let outcome = question.kind === 'command' && command ? command(question, seen) : healthyOutcome(question);
       if (question.kind === 'http') {
         outcome = script(question, destinationName(question.to), sent.filter(isOfStep).length) ?? outcome;
         sent.push(question);

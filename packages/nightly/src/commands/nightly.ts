@@ -1,11 +1,11 @@
-import { type CommandKit, withClusterArgument, withRunOptions } from 'aisbf-check/commands';
+import { type CommandKit, withClusterArgument, withRunOptions, withTestCommand } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { daysParser } from './days-option.js';
 import type { NightlyOptions } from './nightly-options.js';
 import { uploadOption } from './upload-option.js';
 
 export function nightlyCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
-  return withRunOptions(withClusterArgument(new Command('nightly')))
+  return withRunOptions(withTestCommand(withClusterArgument(new Command('nightly'))))
     .description('diagnose, write an HTML report, add the run to the history, send alerts on new, worse or resolved findings')
     .addOption(uploadOption({ Option, InvalidArgumentError }))
     .addOption(

@@ -10,6 +10,7 @@ import { selectsAnyCase } from '../../runner/plan.js';
 import { selectedSpecs } from '../../specs/select-specs.js';
 import { checksByShortForm } from '../../specs/short-forms.js';
 import type { SelectionOptions } from '../options/run-options.js';
+import { assertCommandSelected } from './test-command.js';
 
 function assertNamesExist(kind: string, wanted: readonly string[] | undefined, validNames: readonly string[]): void {
   for (const name of wanted ?? []) {
@@ -80,6 +81,7 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
     quick: options.quick,
   };
   const filters = describeFilters(options);
+  if (filters !== '') assertCommandSelected(cluster, selected);
   if (filters !== '' && !leavesTestCases(cluster, selected)) {
     throw new UsageError(
       `Failed to select anything: no test is left with ${filters}. Please use fewer filters, or select checks that cover them.`,

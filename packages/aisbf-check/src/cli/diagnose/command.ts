@@ -9,6 +9,7 @@ import {
   withRunOptions,
   withShardOption,
 } from '../options/run-options.js';
+import { withTestCommand } from '../options/test-command-option.js';
 import type { Io } from '../process/io.js';
 
 /** Runs `diagnose` as the command line would, and passes the exit code to `io.end`. */
@@ -20,7 +21,7 @@ export async function diagnose(options: RunCommandOptions, io: Io, afterRun?: Af
 /** Defines `diagnose`, which probes the cluster and reports the root cause of failures. It does not load Vitest, so it starts quickly. */
 export function diagnoseCommand(io: Io): Command {
   const command = new Command('diagnose').description('probe every node, judge the responses and name the root cause');
-  return withShardOption(withRunOptions(withClusterArgument(withOptionGroups(command))))
+  return withShardOption(withRunOptions(withTestCommand(withClusterArgument(withOptionGroups(command)))))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--first'))
     .action((_file: unknown, options: RunCommandOptions) => diagnose(options, io));

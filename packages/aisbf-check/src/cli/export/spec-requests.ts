@@ -114,10 +114,17 @@ export function anonymousObservations({ record, cases }: RunView, ids: ReadonlyS
   const privateKeys = new Set(requests.filter(hasPrivateKey).map(({ key }) => key));
   const recordedKeys = new Set(requests.map(({ key }) => key));
   const keyOf = (key: string): string => (privateKeys.has(key) || !recordedKeys.has(key) ? alias.request(key) : key);
-  const observations = record.observations.map((observation): Observation => {
-    const { question: request } = observation;
-    if (request.step === undefined && !privateKeys.has(request.key)) return { ...observation, question: withAnonymousVariant(request) };
-    return { ...observation, question: anonymousRequest(request, keyOf(request.key), ids, alias), outcome: anonymousOutcome(observation) };
-  });
+  // The events of a command hold its requests whole, and an export stores the results instead.
+  const observations = record.observations
+    .filter(({ question }) => question.kind !== 'command')
+    .map((observation): Observation => {
+      const { question: request } = observation;
+      if (request.step === undefined && !privateKeys.has(request.key)) return { ...observation, question: withAnonymousVariant(request) };
+      return {
+        ...observation,
+        question: anonymousRequest(request, keyOf(request.key), ids, alias),
+        outcome: anonymousOutcome(observation),
+      };
+    });
   return { observations, keyOf };
 }

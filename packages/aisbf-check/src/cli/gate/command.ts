@@ -8,12 +8,13 @@ import {
   withRunOptions,
   withShardOption,
 } from '../options/run-options.js';
+import { withTestCommand } from '../options/test-command-option.js';
 import { parseDuration } from '../options/timeout.js';
 import type { Io } from '../process/io.js';
 
 export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: run the diagnosis, write JUnit, and fail on findings');
-  return withShardOption(withRunOptions(withClusterArgument(withOptionGroups(command))))
+  return withShardOption(withRunOptions(withTestCommand(withClusterArgument(withOptionGroups(command)))))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))
     .option('--wait <duration>', 'first wait up to a time such as 5m until all nodes are there, respond and run one version', parseDuration)

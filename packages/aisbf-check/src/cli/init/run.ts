@@ -135,11 +135,18 @@ function announceFile(path: string, file: string, answers: InitAnswers, io: Io, 
 
 async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, { suite }: InitOptions, io: Io): Promise<void> {
   const areVariablesSet = announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`);
-  if (!areVariablesSet) return io.end(0);
+  if (!areVariablesSet) {
+    io.stderr.write(ownTestsLine(file));
+    return io.end(0);
+  }
   await runDoctor({ cluster: path, lab: false }, io);
   if (suite) io.stderr.write(`Next: ${RUN_SUITE} (sends chats, which your providers may bill)\n`);
   else io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends chats as well)\n`);
+  io.stderr.write(ownTestsLine(file));
 }
+
+const ownTestsLine = (file: string): string =>
+  `If your application has tests that call a model, let them be the gate: ${nextCommand('gate --quick --allow spends', file)} -- YOUR COMMAND\n`;
 
 /** Returns the value of `--proxy` as a setting. It is validated here, so that an invalid value fails before the dialog starts. */
 function proxySettingOf({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
@@ -177,6 +184,7 @@ export async function runInit(file: string, options: InitOptions, io: Io): Promi
   if (options.fromEnv) {
     if (hasPlainHttp(answers)) io.stderr.write(`${UNCOMMENT_READ_ROTATIONS}\n`);
     announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}${options.suite ? `, and then ${RUN_SUITE}` : ''}`);
+    io.stderr.write(ownTestsLine(file));
     return io.end(0);
   }
   await announceAndRunDoctor(path, file, answers, options, io);

@@ -35,6 +35,8 @@ export interface RunCommandOptions extends ReportOptions {
   readonly identity?: readonly string[];
   readonly spec?: readonly string[];
   readonly tag?: readonly string[];
+  /** Lets the embeddings of the command after `--` reach a provider together with the token. */
+  readonly mayForwardToken?: true;
   readonly record?: string;
   /** The cluster file or run record that `gate` compares the cluster with. */
   readonly against?: string;

@@ -1,12 +1,14 @@
 import { Command, Option } from 'commander';
 import { allowances, list } from '../options/run-options.js';
+import { withTestCommand } from '../options/test-command-option.js';
 import type { Io } from '../process/io.js';
 import type { ReplayOptions } from './run.js';
 
 export function replayCommand(io: Io): Command {
-  return new Command('replay')
+  const command = new Command('replay')
     .description("re-run the tests of a run record's findings, to see if they are fixed")
-    .argument('<record>', 'a run record (NDJSON)')
+    .argument('<record>', 'a run record (NDJSON)');
+  return withTestCommand(command)
     .option('--cluster <file>', 'cluster file (default: that of the recorded run, if it is here)')
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm', allowances)
     .option('--test-case <ids>', 'only the tests with these ids, which judge --all and --json show', list)

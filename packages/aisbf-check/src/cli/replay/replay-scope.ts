@@ -11,6 +11,7 @@ import type { FollowOptions, RunChecksOptions, Subject } from '../../run/run-che
 import { casesOfFinding, testNameOf } from '../../run/tested-again.js';
 import { specNameOfCachedAnswer } from '../../specs/cached-answer-case.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { specOf } from '../../specs/spec-of.js';
 import { readClusters } from '../cluster-run/against/read-clusters.js';
 import type { ChosenFinding } from './chosen-findings.js';
 import { nodeChangesBetween, successorsOf } from './successors.js';
@@ -38,10 +39,12 @@ export function checksToReplay(
   const ofFindings = byFinding.flat();
   const wholeChecks = new Set(ofFindings.filter(isBuiltIn).map(({ test }) => test.check));
   const tests = new Set([...cases, ...ofFindings].flatMap(({ test }) => [testNameOf(view, test), specNameOfCachedAnswer(test)]));
+  // A command after `--` always runs.
+  const isOfCommand = ({ test }: JudgedCase): boolean => specOf(cluster, test)?.isCommand === true;
   // The diagnosis rules causes out with the first stage.
   const isControl = (judged: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(judged) && stageOf(judged.test) === 'verify';
   const isOfFinding = ({ test }: JudgedCase): boolean => wholeChecks.has(test.check) || tests.has(testNameOf(view, test));
-  const needed = view.cases.filter((judged) => needsWholeRun || isOfFinding(judged) || isControl(judged));
+  const needed = view.cases.filter((judged) => needsWholeRun || isOfFinding(judged) || isControl(judged) || isOfCommand(judged));
   const nodes = nodeChangesBetween(started.cluster, cluster);
   // A removal is proven on all nodes, including the new ones.
   const onNewNodes = needed.flatMap(({ test }) => (test.node === undefined ? [] : nodes.added.map(({ id }) => ({ ...test, node: id }))));

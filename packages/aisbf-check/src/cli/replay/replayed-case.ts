@@ -1,3 +1,4 @@
+import { isOfCommand } from '../../diagnose/facts/spec-cases.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
@@ -13,6 +14,8 @@ export interface ReplayedCase {
 
 export function replayedCase(recorded: JudgedCase, replay: JudgedCase | undefined, finding?: Finding): ReplayedCase {
   const { id, result } = recorded;
+  if (replay === undefined && isOfCommand(recorded))
+    return { id, outcome: 'cannot-replay', why: 'a record holds no command: add -- YOUR COMMAND' };
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'this test no longer exists: compare the cluster file with the recorded one' };
   const { status, code, reason } = replay.result;

@@ -3,6 +3,7 @@ import { targetAddressOf } from '../../cluster-file/target-address.js';
 import { globalIdentities, userIdentities } from '../../engine/nodes.js';
 import { toNode } from '../../engine/probes/http.js';
 import type { RunView } from '../../judge/run-view.js';
+import { commandSpecOf } from '../../model/command-probe.js';
 import { destinationName } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
@@ -146,7 +147,7 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
   const filterOptions = [
     ...(checks === undefined ? [] : ['--check', shellQuote(checks.join(','))]),
     ...(identity === undefined ? [] : ['--identity', shellQuote(identity)]),
-    ...(spec === undefined ? [] : ['--spec', shellQuote(spec)]),
+    ...(spec === undefined || spec === commandSpecOf(view.ctx.cluster)?.name ? [] : ['--spec', shellQuote(spec)]),
   ];
   return toolCommand(
     view.ctx.cluster,

@@ -4,7 +4,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { isThroughBalancer } from '../facts/case-kinds.js';
-import { isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
+import { hasValidResponses, isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { nodesToBlame } from './failing-nodes.js';
 import { attemptsOf, failsSometimes, isConfirmedByRepeats, mayVary } from './repeat-counts.js';
@@ -86,6 +86,8 @@ function scopeByComparison(failures: readonly JudgedCase[], passes: readonly Jud
     const isUnproven = failures.every(mayVary) && !isConfirmedByRepeats(failures, passes);
     return { kind: isUnproven ? 'may-vary' : 'node', suspects: nodes };
   }
+  // A flaky test of a command fails on any one target.
+  if (failures.every(hasValidResponses) && !isConfirmedByRepeats(failures, passes)) return undefined;
   const failsOnlyThroughBalancer = failures.every(isThroughBalancer) && passes.some(isStraightToNode);
   return failsOnlyThroughBalancer && !failures.every(isProviderError) ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
 }

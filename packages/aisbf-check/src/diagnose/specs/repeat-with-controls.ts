@@ -68,7 +68,9 @@ export function roundWithControls(view: RunView, failures: readonly JudgedCase[]
   const totalWaitMs = (roundsSoFar + 1) * dataNumber(failure, 'latencyMs');
   if (roundsSoFar >= MAX_ROUNDS || totalWaitMs > MAX_WAIT_MS) return undefined;
   const tests = [...chosenFailures, ...controls];
-  const requestCount = sumBy(tests, ({ test }) => maxOwnRequests(view.ctx, spec, test));
+  const requestCount = sumBy(tests, ({ test }) =>
+    spec.isCommand ? dataNumber(failure, 'requestsOfRepeat') : maxOwnRequests(view.ctx, spec, test),
+  );
   if (requestCount > maxRequests) return undefined;
   // Further failed calls could start a cooldown.
   if (tests.some((judged) => mayStartCooldown(view, judged))) return undefined;

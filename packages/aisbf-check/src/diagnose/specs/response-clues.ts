@@ -1,8 +1,9 @@
-import { dataObject } from '../../judge/result-queries.js';
+import { dataObject, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { wasStillStreaming } from '../../model/lost-connection.js';
 import { decisiveExchange } from '../facts/exchanges.js';
 import { isCompleted } from '../facts/provider-calls.js';
+import { isOfCommand } from '../facts/spec-cases.js';
 import type { Clue, FailedChat } from './clue.js';
 import { droppedFieldClue, droppedForOllamaClue } from './dropped-clues.js';
 import { failoverNoticeClue, possibleFallbackClue, replyFromFallbackClue } from './failover-clues.js';
@@ -54,7 +55,9 @@ function failedChatsOf(view: RunView, failures: readonly JudgedCase[]): readonly
   return failures.flatMap((judged) => {
     const chat = decisiveExchange(view, judged);
     if (chat?.request.chat === undefined) return [];
-    const implied = forcedCallDefectIn(view, judged) && 'toolCall';
+    // The assertions of a command may read any part of a reply.
+    const ofCommand = isOfCommand(judged) && hasCode(judged, 'unmet-expectation') ? 'json' : undefined;
+    const implied = forcedCallDefectIn(view, judged) ? 'toolCall' : ofCommand;
     const missedExpectation = isCompleted(chat) ? (failedAssertionOf(view, judged)?.kind ?? implied) : undefined;
     return { view, test: judged, chat, memberErrors, missedExpectation };
   });

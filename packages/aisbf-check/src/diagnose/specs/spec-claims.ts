@@ -1,11 +1,11 @@
-import { maxBy, uniq } from 'es-toolkit';
+import { maxBy, uniq, upperFirst } from 'es-toolkit';
 import { dataNumber, failsWith, isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayPrecedeCall } from '../claims/unproven-call.js';
 import { isOutsideTokenScope } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/exchanges.js';
-import { differsOnlyInTime, specOfCase } from '../facts/spec-cases.js';
+import { differsOnlyInTime, hasValidResponses, isOfCommand, specOfCase } from '../facts/spec-cases.js';
 import { wrongMemberFacts } from '../facts/tested-members.js';
 import { responsePrefixText } from '../phrases/cache-text.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
@@ -44,6 +44,18 @@ export function nameInTitle(name: string): string {
   return characters.length <= MAX_NAME_LENGTH_IN_TITLE ? name : `${characters.slice(0, MAX_NAME_LENGTH_IN_TITLE - 1).join('')}…`;
 }
 
+/** Returns the start of a title: `Spec "a" fails`, or for the command after `--`, `Your tests (pytest) fail`. */
+const failsPhrase = (name: string, failures: readonly JudgedCase[]): string =>
+  failures.every(isOfCommand) ? `${upperFirst(nameInTitle(name))} fail` : `Spec "${nameInTitle(name)}" fails`;
+
+/** The advice for a spec speaks of its lines and keys, which a command does not have. */
+function defaultVariantOf(failures: readonly JudgedCase[]): string | undefined {
+  const varies = failures.some(failsSometimes);
+  if (!failures.every(isOfCommand)) return varies ? 'varies' : undefined;
+  if (varies) return 'command-varies';
+  return failures.every(hasValidResponses) ? 'valid-responses' : 'command';
+}
+
 /** The strongest clue is first, and its variant must come last to win. */
 const variantsOfClues = (clues: readonly Clue[]) => clues.map(({ variant }) => variant).toReversed();
 
@@ -79,14 +91,19 @@ interface Wording {
 function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wording: Wording | undefined): Claim {
   const [name = ''] = specNamesOf(failures);
   const clues = cluesInResponseOrRequest(view, failures);
-  const defaultVariant = failures.some(failsSometimes) ? 'varies' : undefined;
+  const defaultVariant = defaultVariantOf(failures);
   const timeVariants = failures.every(differsOnlyInTime) ? ['timestamp'] : [];
   return makeClaim(RULE, {
     ...commonParts(view, failures, clues, providerFacts(view, failures)),
     finding: {
       id: 'spec-fails',
       variants: [wording?.variant ?? defaultVariant, ...tokenVariantsOf(view, failures), ...variantsOfClues(clues), ...timeVariants],
-      values: { name: nameInTitle(name), answerers: servingProvidersText(view, failures), ...wording?.values, ...valuesOfClues(clues) },
+      values: {
+        specFails: failsPhrase(name, failures),
+        answerers: servingProvidersText(view, failures),
+        ...wording?.values,
+        ...valuesOfClues(clues),
+      },
     },
     suspects: [{ factor: 'spec', level: name }],
   });
@@ -125,7 +142,7 @@ function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kin
 /** Returns the phrases from which each variant builds its title, such as "2 specs fail" and "2 specs fail on aisbf-2". */
 function titlePhrases(failures: readonly JudgedCase[], { suspects }: FailureScope) {
   const [name = '', ...otherNames] = specNamesOf(failures);
-  const specsFail = otherNames.length === 0 ? `Spec "${nameInTitle(name)}" fails` : `${otherNames.length + 1} specs fail`;
+  const specsFail = otherNames.length === 0 ? failsPhrase(name, failures) : `${otherNames.length + 1} specs fail`;
   // `specsFailWhere` adds a place only for nodes and the balancer (`entry`), and not for a provider or an identity.
   const arePlaces = suspects.every(({ factor }) => factor === 'node' || factor === 'entry');
   return { specsFail, specsFailWhere: arePlaces ? `${specsFail} ${suspectsLocationPhrase(suspects)}` : specsFail };

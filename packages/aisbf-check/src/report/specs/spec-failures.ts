@@ -2,7 +2,7 @@ import { uniq, uniqBy } from 'es-toolkit';
 import { safeRerunCommand } from '../../diagnose/phrases/safe-commands.js';
 import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/next-command.js';
 import { toJson } from '../../engine/json.js';
-import { mapByKnownKey } from '../../judge/result-queries.js';
+import { dataStrings, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 import { describeMarkedPrompt } from '../../specs/send/chat-body.js';
@@ -113,6 +113,11 @@ function sentField({ result }: JudgedCase, { responses }: RunView): FailureDetai
   return prompt === undefined ? [] : [['sent', oneLine(prompt, MAX_TEXT_LENGTH)]];
 }
 
+function removedField(judged: JudgedCase): FailureDetails['fields'] {
+  const names = dataStrings(judged, 'removedVariables').join(', ');
+  return names === '' ? [] : [['unset', `${oneLine(names, MAX_TEXT_LENGTH)} (secrets of the cluster file)`]];
+}
+
 export function failureDetails(
   failure: SpecFailure,
   view: RunView,
@@ -128,7 +133,7 @@ export function failureDetails(
   return {
     file,
     at,
-    position: `${oneLine(file)}:${at.line}:${at.column}`,
+    position: 'isCommand' in spec ? 'the command after --' : `${oneLine(file)}:${at.line}:${at.column}`,
     targets: targetsOf(cases),
     frame: codeFrame(spec, at, frameWidth),
     fields: [
@@ -139,6 +144,7 @@ export function failureDetails(
       ...receivedFields(cases, view),
       ...chatFields(cases),
       ...sentField(first, view),
+      ...removedField(first),
     ],
     command: commandOf(failure, view, maxCommandLength),
   };

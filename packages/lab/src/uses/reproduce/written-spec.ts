@@ -152,7 +152,8 @@ export function writtenSpec(spec: Spec, failed: readonly Assertion[] = []): Writ
 }
 
 /** Returns why the record does not hold enough of a spec to run it. */
-export function whyNotRunnable({ at, steps, cleanup }: Spec): string | undefined {
+export function whyNotRunnable({ at, steps, cleanup, isCommand }: Spec): string | undefined {
+  if (isCommand) return 'it is a command, and the record holds no single request that made it fail';
   if (at.text === '') return 'an export holds no text of it';
   const uploadsFile = ({ action }: Step): boolean =>
     action.kind === 'request' && action.body?.kind === 'multipart' && action.body.fields.some(({ file }) => file !== undefined);

@@ -1,0 +1,183 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt } from 'es-toolkit';
+import { execa } from 'execa';
+import { startFakeAisbf } from 'fake-aisbf';
+import type { ScriptRule } from 'fake-aisbf/upstreams';
+import { expect, test } from 'vitest';
+import { aWorkspace } from '../command-line.js';
+
+const TOOL = join(import.meta.dirname, '../../../bin/aisbf-check.js');
+const APPLICATION = [process.execPath, join(import.meta.dirname, 'application.mjs')];
+const TITLE: ScriptRule = { when: { contains: 'as JSON' }, json: { title: 'The export hangs' } };
+const CUT_TITLE: ScriptRule = { when: { contains: 'as JSON' }, text: '{"title": "The', finishReason: 'length' };
+const GATE = ['gate', '--allow', 'spends', '--check', 'specs', '--record', 'run.ndjson'];
+
+const member = (id: string, weight: number) => ({ provider_id: id, models: [{ name: `${id}-1`, weight }] });
+const ROTATIONS = {
+  triage: { model_name: 'triage', providers: [member('oak', 10), member('elm', 1)] },
+  turns: { model_name: 'turns', providers: [member('oak', 5), member('elm', 5)] },
+};
+
+/** Starts fake nodes of 0.100.0 in this process, and writes their cluster file. */
+async function aCluster(nodeCount: number, { hasGlobalToken = true } = {}) {
+  const stack = new AsyncDisposableStack();
+  const place = stack.use(await aWorkspace());
+  const provider = (id: string) => ({
+    ...{ id, name: id, type: 'kilo', endpoint: `http://${id}.invalid/v1`, api_key: 'sk-made-up', api_key_required: true },
+    models: [{ name: `${id}-1` }],
+  });
+  await place.write('aisbf/providers.json', JSON.stringify({ providers: { oak: provider('oak'), elm: provider('elm') } }));
+  await place.write('aisbf/rotations.json', JSON.stringify({ rotations: ROTATIONS }));
+  const start = () => startFakeAisbf({ config: join(place.folder, 'aisbf'), user: 'app', release: '0.100.0' });
+  const nodes = await Promise.all(Array.from({ length: nodeCount }, start));
+  for (const node of nodes) stack.defer(() => node.stop());
+  for (const node of nodes) node.script([TITLE]);
+  const env = { OPS_TOKEN: nodes[0]?.globalToken, APP_TOKEN: nodes[0]?.clientOptions('app').apiKey };
+  const ops = hasGlobalToken ? [{ id: 'ops', kind: 'global', token: `\${OPS_TOKEN}` }] : [];
+  const identities = [...ops, { username: 'app', role: 'admin', token: `\${APP_TOKEN}` }];
+  const cluster = { nodes: nodes.map(({ url }, index) => ({ id: `n${index + 1}`, url })), identities, require: ['specs'] };
+  await place.write('aisbf-check.yaml', JSON.stringify(cluster));
+  const run = async (words: readonly string[], more = {}) => {
+    const { exitCode, stdout, stderr } = await place.runWith({ ...env, ...more }, ...words);
+    return { exitCode, stderr, text: `${stderr} ${stdout}`.replaceAll(/\s+/g, ' ') };
+  };
+  return {
+    nodes,
+    env,
+    run,
+    folder: place.folder,
+    read: (name: string): string => readFileSync(join(place.folder, name), 'utf8'),
+    gate: (tests: string, more = {}, options: readonly string[] = []) =>
+      run([...GATE, ...options, '--', ...APPLICATION, ...tests.split(' ')], more),
+    [Symbol.asyncDispose]: () => stack.disposeAsync(),
+  };
+}
+
+test('a red gate names the node, keeps the command to itself, and its replay verifies the repair', async () => {
+  await using cluster = await aCluster(3);
+  cluster.nodes[1]?.script([CUT_TITLE]);
+  const gate = await cluster.gate('title --password=argument-canary');
+  expect(gate.exitCode, gate.text).toBe(1);
+  expect(gate.text).toContain('ERROR Your tests (node) fail on n2');
+  expect(gate.text).toContain('"Give a title as JSON."');
+  expect(gate.text).toContain('your tests on n3: 1 request, exit code 0');
+  expect(gate.text).toContain('secret of the cluster file: APP_TOKEN, OPS_TOKEN');
+  expect(gate.text).toMatch(/aisbf-check diagnose --allow spends (--cluster \S+ )?-- YOUR COMMAND/);
+  expect(gate.stderr.match(/FAILED title with \[redacted:token\]/g)).toHaveLength(1);
+  expect(gate.text + cluster.read('run.ndjson')).not.toContain('argument-canary');
+  expect(cluster.read('run.ndjson') + cluster.read('reports/junit.xml')).not.toContain('FAILED title');
+
+  const judged = await cluster.run(['judge', 'run.ndjson', '--allure', 'allure', '--report', 'html=page.html']);
+  expect(judged).toMatchObject({ exitCode: 1, text: expect.stringContaining('Your tests (node) fail on n2') });
+  expect(await cluster.run(['export', 'run.ndjson', '--out', 'export.ndjson'])).toMatchObject({ exitCode: 0 });
+  expect(cluster.read('export.ndjson')).not.toMatch(/Give a title|APP_TOKEN"\]/);
+  expect(await cluster.run(['judge', 'export.ndjson'])).toMatchObject({ exitCode: 1, text: expect.stringMatching(/ERROR .* on n2/) });
+
+  const replay = ['replay', 'run.ndjson', '--allow', 'spends'];
+  expect(await cluster.run([...replay, '--', ...APPLICATION, 'title'])).toMatchObject({
+    exitCode: 1,
+    text: expect.stringContaining('STILL FAILS'),
+  });
+  cluster.nodes[1]?.script([TITLE]);
+  expect(await cluster.run(replay)).toMatchObject({ exitCode: 1, text: expect.stringMatching(/CANNOT REPLAY .* add -- YOUR COMMAND/) });
+  expect(await cluster.run([...replay, '--', ...APPLICATION, 'title'])).toMatchObject({ exitCode: 0 });
+});
+
+test('streams, listings and a path that AISBF lacks pass, and the report names the members that a stream may have missed', async () => {
+  await using cluster = await aCluster(1);
+  const { exitCode, text } = await cluster.gate('fallback models stream', { ROUTE: 'rotation/turns' });
+  expect(exitCode, text).toBe(0);
+  expect(text).toContain('may have missed that of oak/oak-1 and elm/elm-1');
+});
+
+test('a member whose reply only the tests reject is the suspect', async () => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([{ when: { provider: 'elm', contains: 'as JSON' }, text: 'Gladly.' }, TITLE]);
+  const { exitCode, text } = await cluster.gate('title', { ROUTE: 'rotation/turns' });
+  expect(exitCode, text).toBe(1);
+  expect(text).toContain('Your tests (node) fail with provider elm');
+  expect(text).toContain('fails with elm/elm-1, and passes with oak/oak-1');
+});
+
+test('a member that rejects a chat gets a warning, and the tests get the reply of the route', async () => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([{ when: { provider: 'elm', contains: 'as JSON' }, status: 400 }, TITLE]);
+  const { exitCode, text } = await cluster.gate('title hello', { ROUTE: 'rotation/turns' });
+  expect(exitCode, text).toBe(0);
+  expect(text).toContain('explain provider-rejects-calls');
+});
+
+test.for([
+  ['large', "larger than the relay's limit of 4 MB"],
+  ['stranger', 'did not have the token of OPENAI_API_KEY'],
+  ['embed', '--may-forward-token'],
+] as const)('the test %s has no result although the command exits with 0', async ([name, reason]) => {
+  await using cluster = await aCluster(1);
+  const { exitCode, text } = await cluster.gate(`hello ${name}`);
+  expect(text).toContain('exit code 0');
+  expect({ exitCode, text }).toMatchObject({ exitCode: 2, text: expect.stringContaining(reason) });
+});
+
+test('a chat that its provider denies never goes through the route, and so locks nothing', async () => {
+  await using cluster = await aCluster(3);
+  for (const node of cluster.nodes) node.script([{ when: { provider: 'oak', contains: 'as JSON' }, status: 403 }]);
+  const { exitCode, text } = await cluster.gate('title');
+  expect(exitCode, text).toBe(1);
+  expect(text).toContain('this chat could lock oak');
+  const headers = { authorization: `Bearer ${cluster.env.OPS_TOKEN}` };
+  for (const { url } of cluster.nodes)
+    expect(await (await fetch(`${url}/api/v1/providers/health`, { headers })).json()).toMatchObject({ oak: { status: 'ok' } });
+});
+
+test('a route whose members are unknown gets no chat, and the test has no result', async () => {
+  await using cluster = await aCluster(2, { hasGlobalToken: false });
+  const { exitCode, text } = await cluster.gate('hello');
+  expect({ exitCode, text }).toMatchObject({ exitCode: 2, text: expect.stringContaining('global token') });
+  expect(JSON.stringify(cluster.nodes.map((node) => node.requests()))).not.toContain('Say hello');
+});
+
+test('--may-forward-token lets an embedding pass', async () => {
+  await using cluster = await aCluster(1);
+  const { exitCode, text } = await cluster.gate('embed', {}, ['--may-forward-token']);
+  expect(exitCode, text).toBe(0);
+});
+
+test.for([
+  [['gate', '--check', 'same-version', '--', 'node'], 'the filters leave the command after -- out'],
+  [['gate', '--skip', 'specs', '--', 'node'], 'the filters leave the command after -- out'],
+  [['gate', '--', 'no-such-program'], 'there is no program no-such-program'],
+  [['gate', '--', 'KEY=canary', 'node'], 'the word that begins with KEY is no program'],
+  [['gate', '--identity', 'ops,app', '--', 'node'], 'add --identity with one of ops, app'],
+  [['gate', '--'], 'no command follows --'],
+  [['doctor', '--', 'node'], 'doctor takes no command after --'],
+] as const)('%j is a usage error before any request', async ([words, reason]) => {
+  await using cluster = await aCluster(1);
+  expect(await cluster.run(words)).toMatchObject({ exitCode: 64, text: expect.stringContaining(reason) });
+  expect(cluster.nodes[0]?.requests()).toEqual([]);
+});
+
+test('--plan gives the chats for each chat of the command, and --identity leaves the checks in', async () => {
+  await using cluster = await aCluster(3);
+  const { text } = await cluster.run(['gate', '--plan', '--allow', 'spends', '--identity', 'app', '--', 'node']);
+  expect(text).toContain('Each chat of your tests (node) costs 6 to 12 chats');
+  expect(text).toContain('same-version');
+});
+
+test.for(['SIGINT', 'SIGKILL'] as const)('%s leaves no process of the command', async (signal) => {
+  await using cluster = await aCluster(1);
+  const gate = execa(process.execPath, [TOOL, ...GATE, '--', ...APPLICATION, 'hang'], {
+    cwd: cluster.folder,
+    env: cluster.env,
+    reject: false,
+  });
+  const hasStarted = (): boolean => existsSync(join(cluster.folder, 'pids.json')) && cluster.read('pids.json') !== '';
+  await expect.poll(hasStarted, { timeout: 120_000 }).toBe(true);
+  gate.kill(signal);
+  expect((await gate).exitCode).not.toBe(0);
+  const pids: readonly number[] = JSON.parse(cluster.read('pids.json'));
+  // A container without an init process keeps the zombie of an orphan.
+  const isZombie = (pid: number): boolean => /\) Z /.test(attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'))[1] ?? '');
+  const isRunning = (pid: number): boolean => attempt(() => process.kill(pid, 0))[1] === true && !isZombie(pid);
+  await expect.poll(() => pids.filter(isRunning), { timeout: 30_000 }).toEqual([]);
+});
