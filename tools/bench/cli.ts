@@ -16,6 +16,10 @@ const BENCHMARKS: Tasks = {
     description: 'calls of providers and time of 20 chat specs, compared with a plain client',
     steps: [BUILD_STEP, toolStep('suite-cost')],
   },
+  'your-tests': {
+    description: "chats and time of a gate with a team's own tests, compared with running them by hand",
+    steps: [BUILD_STEP, toolStep('your-tests')],
+  },
   'many-specs': {
     description: 'CPU time and memory of a gate with 400 chat specs on 30 nodes',
     steps: [BUILD_STEP, toolStep('many-specs')],
