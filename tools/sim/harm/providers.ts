@@ -40,20 +40,20 @@ export class Providers {
   call(member: string, node: string, { text, stream }: Completion): ProviderCall {
     if (!this.#isWithinLimit(providerOf(member))) return { member, gave: 429 };
     const behaviour = this.behaviours.find(
-      (one) => appliesTo(one, member, node, text) && (stream || !one.onlyInStreams) && this.#isActive(one),
+      (one) => appliesTo(one, member, node, text) && !(stream ? one.exceptInStreams : one.onlyInStreams) && this.#isActive(one),
     );
     if (behaviour === undefined) return { member, gave: 'right' };
     if (!this.#firstMatchMs.has(behaviour)) this.#firstMatchMs.set(behaviour, now());
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
-    const { afterCalls = 0, times = Number.POSITIVE_INFINITY, gives, takesMs } = behaviour;
+    const { afterCalls = 0, times = Number.POSITIVE_INFINITY, gives, says, takesMs } = behaviour;
     if (earlierCalls < afterCalls || earlierCalls >= afterCalls + times) return { member, gave: 'right' };
-    return { member, gave: gives, takesMs };
+    return { member, gave: gives, says, takesMs };
   }
 
-  replyTo({ member, gave }: ProviderCall, request: Completion): ProviderReply {
+  replyTo({ member, gave, says }: ProviderCall, request: Completion): ProviderReply {
     if (gave === 'cut') throw new UpstreamError('All connection attempts failed');
-    if (typeof gave === 'number') return { status: gave, pieces: [JSON.stringify({ error: { message: STATUS_CODES[gave] } })] };
+    if (typeof gave === 'number') return { status: gave, pieces: [JSON.stringify({ error: { message: says ?? STATUS_CODES[gave] } })] };
     const state = new ProviderState(providerOf(member));
     const isWrong = gave === 'wrong' || (gave === 'wrong-in-streams' && request.stream);
     state.script = [{ text: isWrong ? 'No idea.' : RIGHT_REPLY }];

@@ -11,7 +11,15 @@ import { fail, pass } from '../results.js';
 import { type MemberChat, testMember } from './member-chat.js';
 import { resetsAfter } from './member-reset.js';
 
-const MEMBER = { provider: 'alpha', model: 'm1', controlModel: 'm1', hasFailed: false, isDown: false, mayRecover: false };
+const MEMBER = {
+  provider: 'alpha',
+  model: 'm1',
+  controlModel: 'm1',
+  hasFailed: false,
+  isDown: false,
+  isInCooldown: false,
+  mayRecover: false,
+};
 const RESULTS: Readonly<Record<string, TestResult>> = {
   right: pass('right', []),
   wrong: fail('unexpected-content', 'wrong'),

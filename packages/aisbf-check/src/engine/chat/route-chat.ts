@@ -22,7 +22,7 @@ import type { Chat } from './identity-chat.js';
 import { type ChatData, type ChatKind, sendAndJudgeChat } from './judge-chat.js';
 import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { explainByMissingRole } from './role.js';
-import { chatOfStandIn } from './route-rehearsal.js';
+import { chatOfStandIn, rejectionOfStream } from './route-rehearsal.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
 import { whyNoStream } from './streamable.js';
 
@@ -106,7 +106,12 @@ export function* judgeRouteCall(ctx: CheckContext, test: TestCase, call?: HttpRe
     ...(yield* respondersOf(ctx, test, chat)),
   };
   const sending: Attempt<HttpRequest> = call ? { kind: 'value', value: call } : yield* attempt(send(ctx, test, routeAndChat));
-  if (sending.kind === 'ended') return { result: { ...withData<ChatKind>(sending.verdict, data), factors } };
+  if (sending.kind === 'ended') {
+    const wasSpared = sending.verdict.data.because === 'would-trip-cooldown';
+    const rejection = wasSpared ? yield* attempt(rejectionOfStream(ctx, destinationOf(test), chat)) : undefined;
+    const result = (rejection?.kind === 'value' ? rejection.value : undefined) ?? sending.verdict;
+    return { result: { ...withData<ChatKind>(result, data), factors } };
+  }
   const request = sending.value;
   const sent = { question: request, observation: yield* observe(request) };
   const destination = destinationOf(test);

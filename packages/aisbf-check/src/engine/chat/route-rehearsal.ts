@@ -7,7 +7,7 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext } from '../check.js';
-import { attempt, end, type Judging, observe } from '../judging.js';
+import { attempt, end, type Judging, observe, together } from '../judging.js';
 import { globalIdentities, nodesOfRun, nodesReachedThrough, probedNodes } from '../nodes.js';
 import { type ChatOptions, chatRequest, declaredRouteOf, modelName, providerRoutingKind, STREAM_PROMPT } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
@@ -18,7 +18,7 @@ import { type Chat, providerGroupNameOf } from './identity-chat.js';
 import { type ChatKind, sendAndJudgeChat } from './judge-chat.js';
 import { senderOn } from './member-chat.js';
 import type { MemberTest } from './member-probes.js';
-import { blocksRoute, rehearse, withheldFor } from './rehearsal.js';
+import { blockRejectedStream, blocksRoute, failureIn, rehearse, withheldFor } from './rehearsal.js';
 import { standInOn } from './stand-in.js';
 import { turnsOnNode } from './turns.js';
 
@@ -91,20 +91,27 @@ function* rehearsalOf(ctx: CheckContext, node: string, chat: Chat) {
   const declared = declaredRouteOf(ctx, chat);
   if (global === undefined || predatesRevision(ctx, 12) || (declared?.expect.status ?? 200) !== 200) return undefined;
   const { model, identity, routePrompt } = chat;
-  const routeAndChat =
+  const routeAndChat: Parameters<typeof routeMemberTest>[1] =
     declared !== undefined && judgesReply(ctx, declared)
       ? { route: declared, chat }
       : { route: { id: modelName(model), expect: { status: 200 } }, chat: { identity: global, model } };
   const test = routeMemberTest(ctx, routeAndChat, toNode(node), (result) => result);
   const turns = yield* turnsOnNode(ctx, { node, model, identity });
   const tested = yield* rehearse(ctx, test, turns, (one) => routePrompt === undefined && !one.hasFailed && one.model === one.controlModel);
-  return { test, turns, tested };
+  return { test, turns, tested: routeAndChat.chat.stream ? blockRejectedStream(ctx, turns, tested) : tested };
 }
 
 /** Ends the test case if the chat must not go through its route. */
 export function* rehearseBuiltIn(ctx: CheckContext, node: string, chat: Chat): Judging<void> {
   const blocking = (yield* rehearsalOf(ctx, node, chat))?.tested.find(blocksRoute);
   if (blocking !== undefined) end(withheldFor(blocking));
+}
+
+/** Returns the failure of a stream that its route did not get, because every member has rejected it. */
+export function* rejectionOfStream(ctx: CheckContext, to: Destination, chat: Chat): Judging<TestResult<ChatKind> | undefined> {
+  if (chat.stream !== true || providerRoutingKind(chat.model) === 'direct' || predatesRevision(ctx, 14)) return undefined;
+  const rehearsals = yield* together(nodesReachedThrough(ctx, to).map((node) => rehearsalOf(ctx, node, chat)));
+  return failureIn(rehearsals.flatMap((rehearsal) => rehearsal?.tested ?? []).filter(({ blocksStream }) => blocksStream));
 }
 
 /** Returns the chat that takes the place of a route's own, if that route would lock a provider. */
