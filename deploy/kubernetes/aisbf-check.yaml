@@ -12,7 +12,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 data:
   aisbf-check.yaml: |
     name: shop
@@ -27,7 +27,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   accessModes:
     - ReadWriteOnce
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   schedule: "0 3 * * *"
   suspend: false
@@ -77,7 +77,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: aisbf-check
-              image: "registry.example/aisbf-check:0.2.0"
+              image: "registry.example/aisbf-check:0.3.0"
               imagePullPolicy: IfNotPresent
               args:
                 - nightly
