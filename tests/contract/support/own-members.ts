@@ -18,14 +18,16 @@ export const entry = (provider_id: string, weight: number, fields: Partial<Entry
 export interface OwnMembers {
   /** Each is a copy of `FAILING` with these fields. The rotation of the same name has it first, and then `spare`. */
   readonly providers: Readonly<Record<string, Partial<ProviderJson>>>;
+  /** Further such copies, without a rotation, which would hide the model listing of a provider of its name. */
+  readonly alone?: OwnMembers['providers'];
   readonly rotations?: Readonly<Record<string, readonly Entry[]>>;
 }
 
-function withOwnMembers(setup: NodeSetup, { providers, rotations }: OwnMembers): NodeSetup {
+function withOwnMembers(setup: NodeSetup, { providers, alone, rotations }: OwnMembers): NodeSetup {
   const like = setup.providers[FAILING];
   if (like === undefined) throw new Error(`the lab has no provider ${FAILING}`);
   const usual = { ...like, endpoint: `http://${FAILING}.internal`, api_key_required: true, default_error_cooldown: 600 };
-  const copies = Object.entries({ ...providers, spare: { endpoint: `http://${HEALTHY}.internal` } }).map(
+  const copies = Object.entries({ ...providers, ...alone, spare: { endpoint: `http://${HEALTHY}.internal` } }).map(
     ([id, fields]) => [id, { ...usual, id, name: id, models: [{ name: 'm' }, { name: 'other' }], ...fields }] as const,
   );
   const withSpare = Object.keys(providers).map((id) => [id, [entry(id, 10), entry('spare', 1)]] as const);

@@ -20,6 +20,10 @@ export const isTimeout = (error: unknown): boolean => says(error, /^Request time
 export const isBrokenConnection = (error: unknown): boolean =>
   says(error, /^(Connection error|All connection attempts failed|peer closed connection)/);
 
+/** Whether the connection was accepted, and then reset before any response. */
+export const isReset = (error: unknown): boolean =>
+  error instanceof UpstreamError && Error.isError(error.cause) && 'code' in error.cause && error.cause.code === 'ECONNRESET';
+
 /** Whether the provider returned 401 or 403. The error of a stream of `kilo` has its status only in its text. */
 export const isDenial = (error: unknown): boolean => [401, 403].includes(statusOf(error) ?? 0) || says(error, /streaming error \(40[13]\)/);
 
