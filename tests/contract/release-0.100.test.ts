@@ -40,6 +40,17 @@ describe('kept by fake-0.100.0', () => {
     expect((await subject().get('/health', 'ops')).json).toEqual({ status: 'ok' });
   });
 
+  it('the fault of a lock leaves the provider working on the other node, and leaves no trace once it is reverted', async () => {
+    const { lab, second } = subject();
+    const rotations = (await subject().get('/api/rotations', 'ops')).json;
+    await lab.inject('node-locked-provider', { on: 'aisbf-1/beta' });
+    const statusOn = async (on = subject().first) => (await subject().chat({ model: 'beta/chat-model', on })).status;
+    expect([await statusOn(), await statusOn(second)]).toEqual([424, 200]);
+    expect((await subject().get('/api/rotations', 'ops')).json).toEqual(rotations);
+    await lab.revert();
+    expect([await statusOn(), (await subject().get('/health', 'ops')).json]).toEqual([200, { status: 'ok' }]);
+  });
+
   it('the fault of a provider that is disabled by hand is refused', async () => {
     await expect(subject().lab.inject('node-ignores-disabled-provider')).rejects.toThrow('disables a provider only in a rotation');
   });

@@ -34,9 +34,9 @@ const faultsOfFiles = nativeFaults.filter((fault) => fault.at === 'route' || nee
 
 /** `refusals` rises if a fault stops working in such a lab. Raise it only for a new fault that the lab cannot show. */
 const SWEEPS = [
-  { name: 'shop', team: TEAMS.shop, engine: 'native', faults: nativeFaults, refusals: 1 },
-  { name: 'solo', team: TEAMS.solo, engine: 'native', faults: faultsOfFiles, refusals: 22 },
-  { name: 'open', team: TEAMS.open, engine: 'native', faults: faultsOfFiles, refusals: 41 },
+  { name: 'shop', team: TEAMS.shop, engine: 'native', faults: nativeFaults, refusals: 2 },
+  { name: 'solo', team: TEAMS.solo, engine: 'native', faults: faultsOfFiles, refusals: 23 },
+  { name: 'open', team: TEAMS.open, engine: 'native', faults: faultsOfFiles, refusals: 42 },
   { name: 'containers', team: { ...TEAMS.shop, nodes: 2 }, engine: 'docker', faults: containerFaults, refusals: 0 },
 ] as const;
 

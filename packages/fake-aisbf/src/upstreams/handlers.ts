@@ -16,6 +16,8 @@ const CHUNKS_OF_TRUNCATED_STREAM = 2;
 
 /** The providers accept every other key. */
 export const REVOKED_API_KEY = 'sk-lab-revoked';
+/** The providers return 403 for a chat with this model. */
+export const DENIED_MODEL = 'lab-denied-model';
 
 /** Returns one provider's handler for the protocols of Ollama, OpenAI and Gemini. It accepts any host and any path prefix. */
 export function createProviderFetchHandler(state: ProviderState): (request: Request) => Promise<Response> {
@@ -47,6 +49,7 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const completion = readCompletionAt(new URL(request.url).pathname, requestBody);
   const { model, stream, text } = completion;
   const completionNumber = state.nextNumber();
+  if (model === DENIED_MODEL) return jsonResponse({ error: { message: 'This key may not use that model.' } }, 403);
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
   if (state.behaviour.kind === 'lacks-models' && state.behaviour.models.includes(model)) {

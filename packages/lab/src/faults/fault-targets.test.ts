@@ -39,7 +39,8 @@ describe('the default lab', () => {
 
   it('takes every fault at every component of its kind', () => {
     for (const fault of knownFaults) {
-      expect({ targets: fault.targets(spec), usual: findFault(fault.id, spec).target }, fault.id).toEqual(BY_KIND[fault.at]);
+      const lab = fault.id === 'node-locked-provider' ? { ...spec, release: '0.100.0' } : spec;
+      expect({ targets: fault.targets(lab), usual: findFault(fault.id, lab).target }, fault.id).toEqual(BY_KIND[fault.at]);
     }
   });
 
@@ -82,6 +83,7 @@ describe('a lab that lacks something', () => {
     ['tokens-exchanged', only('ops', 'alice'), 'the lab has only one user'],
     ['token-scope-mcp', mcpUser, 'the token has the scope mcp'],
     ['username-differs', mcpUser, 'the username has no letter'],
+    ['node-locked-provider', spec, 'nodes before AISBF 0.100.0 lock no provider'],
     ['limit-counted-per-node', labSpec({ nodes: 1 }), 'it needs 2 nodes'],
     ['tier-blocks-user', labSpec({ nodes: 3, contract: 'playbook' }), 'nodes that follow the playbook cannot show it'],
   ])('refuses %s', (request, lab, why) => {

@@ -2,7 +2,7 @@
 
 export { holdPort, type PortHold } from 'fake-aisbf/net';
 export { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
-export { type Behaviour, REVOKED_API_KEY } from 'fake-aisbf/upstreams';
+export { type Behaviour, DENIED_MODEL, REVOKED_API_KEY } from 'fake-aisbf/upstreams';
 export { startConcurrencyLimitProxy } from '../components/net/busy-front.js';
 export { urlCachingMiddleware } from '../components/net/caching-hop.js';
 export type { Endpoint } from '../components/net/endpoint.js';

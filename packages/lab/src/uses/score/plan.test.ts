@@ -27,8 +27,10 @@ describe('fault cases', () => {
     expect(faultCases({ ...options, sample: 0 })).toEqual([]);
   });
 
-  it('cover every fault of the engine at every target by default', () => {
-    const native = knownFaults.filter(({ engine }) => engine === undefined || engine === 'native');
+  it('cover every fault of the engine and the default release at every target by default', () => {
+    const native = knownFaults
+      .filter(({ engine }) => engine === undefined || engine === 'native')
+      .filter(({ id }) => id !== 'node-locked-provider');
     expect(faultCases(options).length).toBe(native.flatMap((fault) => faultTargets(fault, spec)).length);
   });
 

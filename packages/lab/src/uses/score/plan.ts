@@ -74,6 +74,7 @@ function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { 
     return knownFaults
       .filter((fault) => fault.engine === undefined || fault.engine === engine)
       .filter(({ released }) => nodeKind === 'fake' || released)
+      .filter((fault) => fault.refusal?.(spec) === undefined)
       .flatMap((fault) => faultTargets(fault, spec));
   }
   return faults.flatMap((text) => {
