@@ -8,7 +8,8 @@ import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
 import { ownLocksOf } from '../diagnose/facts/own-locks.js';
-import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
+import { undeclaredUserLocksOf } from '../diagnose/facts/provider-locks.js';
+import { joinAllNames, joinNamesShort } from '../diagnose/phrases/suspect-names.js';
 import { mapByKnownKey } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
@@ -82,9 +83,18 @@ function remarkOnOwnLocks(view: RunView): readonly string[] {
   });
 }
 
+function remarkOnUserLocks(view: RunView): readonly string[] {
+  const providers = uniq(undeclaredUserLocksOf(view).map(({ provider }) => provider));
+  if (providers.length === 0) return [];
+  return [
+    `/health says "degraded" for own providers of users, which no route or spec calls: ${joinNamesShort(providers)}. Such a lock ends when its user changes the key`,
+  ];
+}
+
 /** A remark is a sentence about a lock, a cooldown, failed probes, a slow provider, the release, a model's spelling, the cache or untested members. It changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnOwnLocks(view),
+  ...remarkOnUserLocks(view),
   ...remarksOnCooldowns(view, diagnosis.findings),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),

@@ -14,7 +14,7 @@ const packs = once(
   (): ReadonlyMap<string, string> =>
     new Map(
       readdirSync(CORPUS)
-        .flatMap((file) => /^([\w-]+)\.yaml$/.exec(file)?.[1] ?? [])
+        .flatMap((file) => /^([\w.-]+)(?<!\.wanted)\.yaml$/.exec(file)?.[1] ?? [])
         .flatMap((pack) =>
           [...readFileSync(join(CORPUS, `${pack}.yaml`), 'utf8').matchAll(/^([^\s#].*):$/gm)].map(([, name = '']) => [name, pack] as const),
         ),

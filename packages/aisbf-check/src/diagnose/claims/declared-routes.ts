@@ -86,7 +86,8 @@ export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[
   if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return [];
   const spared = casesWithIds(view, claim.explains).filter((judged) => wasSpared(view, judged));
   const targets = uniq(spared.map(({ test }) => test.node ?? 'the balancer'));
-  return targets.length === 0 ? [] : [`to avoid a cooldown, some chats were not sent to ${joinNamesShort(targets)}`];
+  const harm = claim.finding.id === 'provider-locked' ? 'another lock' : 'a cooldown';
+  return targets.length === 0 ? [] : [`to avoid ${harm}, some chats were not sent to ${joinNamesShort(targets)}`];
 }
 
 export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {

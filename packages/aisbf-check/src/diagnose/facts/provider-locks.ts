@@ -1,12 +1,12 @@
-import { uniqBy } from 'es-toolkit';
+import { uniq, uniqBy } from 'es-toolkit';
 import { type ExchangeWithResponse, hasResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { locksInHealth, providerHealth } from '../../contracts/provider-health.js';
+import { declaredModels } from '../../engine/chat/members.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { nodeOfChat } from './chats.js';
 import { sentExchanges } from './exchanges.js';
-import { isUsersProvider } from './provider-calls.js';
 
 /** A node has stopped calling a provider that returned 401 or 403 (docs/internals/aisbf E3). */
 export interface ProviderLock {
@@ -18,10 +18,13 @@ export interface ProviderLock {
   readonly shownBy: ExchangeWithResponse;
 }
 
-/** `/health` puts the user's number before a user's own provider. A declared route names that provider without it. */
+/** `/health` puts the user's number before a user's own provider. */
+const USER_PREFIX = /^u\d+:/;
+
+/** A route or a spec names a user's own provider without that number. */
 function declaredNameOf(view: RunView, listed: string): string {
-  const id = listed.replace(/^u\d+:/, '');
-  return isUsersProvider(view, id) ? id : listed;
+  const id = listed.replace(USER_PREFIX, '');
+  return declaredModels(view.ctx).some((model) => model.kind === 'user-provider' && model.id === id) ? id : listed;
 }
 
 function locksIn(view: RunView, shownBy: ExchangeWithResponse): readonly ProviderLock[] {
@@ -44,7 +47,7 @@ function hasEnded({ provider, node, shownBy }: ProviderLock, later: ExchangeWith
 }
 
 /** Returns one lock for each provider and node. A rotation's error is no proof, because it words a lock as it words a cooldown. */
-export const providerLocksOf = memoizePerObject((view: RunView): readonly ProviderLock[] => {
+const allLocksOf = memoizePerObject((view: RunView): readonly ProviderLock[] => {
   const exchanges = sentExchanges(view)
     .filter((exchange) => exchange.request.to.kind !== 'neighbour')
     .filter(hasResponse);
@@ -58,3 +61,20 @@ export const providerLocksOf = memoizePerObject((view: RunView): readonly Provid
     ({ provider, node }) => JSON.stringify([provider, node]),
   );
 });
+
+/** Returns the locks of the shared providers, and of those own providers of users that a route or a spec calls. */
+export const providerLocksOf = (view: RunView): readonly ProviderLock[] =>
+  allLocksOf(view).filter(({ provider }) => !USER_PREFIX.test(provider));
+
+/** Returns the locks of the other own providers of users. Only such a user can replace the key. */
+export const undeclaredUserLocksOf = (view: RunView): readonly ProviderLock[] =>
+  allLocksOf(view).filter(({ provider }) => USER_PREFIX.test(provider));
+
+/** Returns the nodes whose `/health` has responded, and those of them that have listed any lock. */
+export function healthOfNodes(view: RunView): Readonly<Record<'read' | 'degraded', readonly string[]>> {
+  const reads = sentExchanges(view)
+    .filter(hasResponse)
+    .filter(({ request, http }) => request.to.kind === 'node' && request.path === '/health' && http.status === 200);
+  const nodesOf = (some: typeof reads): readonly string[] => uniq(some.flatMap((read) => nodeOfChat(read) ?? [])).toSorted();
+  return { read: nodesOf(reads), degraded: nodesOf(reads.filter(({ http }) => locksInHealth(responseView(http)).length > 0)) };
+}

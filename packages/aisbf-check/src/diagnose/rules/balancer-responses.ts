@@ -23,7 +23,7 @@ import { decisiveExchange, exchangesWith } from '../facts/exchanges.js';
 import { failsOnlyStreams, scopeOfErrors } from '../facts/failure-scope.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
-import { constantDelayFacts } from '../phrases/balancer-text.js';
+import { constantDelayFacts, degradedHealthFacts } from '../phrases/balancer-text.js';
 import { balancerLoopCommand, balancerReadLoopCommand } from '../phrases/follow-up.js';
 import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import { scopeFacts } from '../phrases/scope-text.js';
@@ -251,7 +251,11 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
           refinement: classifyBalancerErrors(view, errors, scope),
         },
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
-    facts: [...constantDelayFacts(view, errors), ...scopeFacts(view, BALANCER, scope)],
+    facts: [
+      ...degradedHealthFacts(view, errors, !failsOnlySometimes),
+      ...constantDelayFacts(view, errors),
+      ...scopeFacts(view, BALANCER, scope),
+    ],
     // To reproduce errors after idling, the command waits twice as long between requests, in seconds.
     next: pauseMs
       ? balancerLoopCommand(view, PAUSED_REQUESTS_PER_NODE * probedNodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
