@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { allChecks, assess, readRecord, withCommandAsSpec } from 'aisbf-check/runs';
 import { attempt } from 'es-toolkit';
 import { execa } from 'execa';
 import { startFakeAisbf } from 'fake-aisbf';
@@ -73,6 +74,11 @@ test('a red gate names the node, keeps the command to itself, and its replay ver
   expect(await cluster.run(['export', 'run.ndjson', '--out', 'export.ndjson'])).toMatchObject({ exitCode: 0 });
   expect(cluster.read('export.ndjson')).not.toMatch(/Give a title|APP_TOKEN"\]/);
   expect(await cluster.run(['judge', 'export.ndjson'])).toMatchObject({ exitCode: 1, text: expect.stringMatching(/ERROR .* on n2/) });
+
+  const { view } = assess(await readRecord(join(cluster.folder, 'run.ndjson')), allChecks, { now: new Date() });
+  expect(withCommandAsSpec(view).ctx.cluster.specs?.[0]?.steps).toMatchObject([
+    { action: { kind: 'chat', model: 'rotation/triage' }, expect: [{ kind: 'finishReason', matcher: { not: { equals: 'length' } } }] },
+  ]);
 
   const replay = ['replay', 'run.ndjson', '--allow', 'spends'];
   expect(await cluster.run([...replay, '--', ...APPLICATION, 'title'])).toMatchObject({

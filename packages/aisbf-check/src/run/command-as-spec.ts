@@ -20,6 +20,17 @@ function asChat({ ctx }: RunView, spec: Spec, step: SpecStep): SpecStep {
   return { ...step, action: { kind: 'chat', model, fields: omit(fields, ['model']), ...ownPath } };
 }
 
+const namedSchema = z.object({ function: z.object({ name: z.string() }) });
+
+/** A lab lets a provider repeat a wrong reply only if an expectation has rejected it. The result of a forced call names the step itself. */
+function withForcedCall(spec: Spec, step: SpecStep, defect: unknown): SpecStep {
+  const { tool_choice: choice, tools } = requestOf(spec).fields;
+  const [name] = [choice, tools].flat().flatMap((tool) => namedSchema.safeParse(tool).data?.function.name ?? []);
+  if (defect === undefined || name === undefined || step.expect.length > 0) return step;
+  const ofArguments = defect === 'broken-arguments' && { arguments: { '@': { type: 'object' } } as const };
+  return { ...step, expect: [{ kind: 'toolCall', name, ...ofArguments, at: step.at }] };
+}
+
 /**
  * Returns the run as if a spec had sent the request that made the command fail, so that a lab can repeat it without the command.
  * If only the command's own assertions have rejected a reply, the run stays as it is.
@@ -28,7 +39,8 @@ export function withCommandAsSpec(view: RunView): RunView {
   const { cluster } = view.ctx;
   const command = commandSpecOf(cluster);
   const tests = view.cases.filter(({ test }) => test.check === SPECS_CHECK && test.part === command?.name);
-  const [deciding] = tests.flatMap(({ result }) => decidingSchema.safeParse(result.data['decidingRequest']).data ?? []);
+  const { data } = tests.find(({ result }) => 'decidingRequest' in result.data)?.result ?? {};
+  const deciding = decidingSchema.safeParse(data?.['decidingRequest']).data;
   const outcome = deciding && view.responses.get(deciding.event)?.outcome;
   const event = outcome?.kind === 'answered' && outcome.answer.kind === 'command' ? outcome.answer : undefined;
   if (command === undefined || event?.did !== 'request') return view;
@@ -37,7 +49,7 @@ export function withCommandAsSpec(view: RunView): RunView {
     ...omit(request, ['isRelayed', 'mayFreezeConfig']),
     name: command.name,
     at: { ...command.at, text: command.name },
-    steps: request.steps.map((step) => asChat(view, request, step)),
+    steps: request.steps.map((step) => asChat(view, request, withForcedCall(request, step, data?.['forcedCall']))),
   };
   const specs = (cluster.specs ?? []).map((one) => (one === command ? spec : one));
   return { ...view, ctx: { ...view.ctx, cluster: { ...cluster, specs } } };
