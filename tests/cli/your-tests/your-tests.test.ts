@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { allChecks, assess, readRecord, withCommandAsSpec } from 'aisbf-check/runs';
+import { allChecks, assess, assessmentFor, readRecord, withCommandAsSpec } from 'aisbf-check/runs';
 import { attempt } from 'es-toolkit';
 import { execa } from 'execa';
 import { startFakeAisbf } from 'fake-aisbf';
@@ -75,10 +75,14 @@ test('a red gate names the node, keeps the command to itself, and its replay ver
   expect(cluster.read('export.ndjson')).not.toMatch(/Give a title|APP_TOKEN"\]/);
   expect(await cluster.run(['judge', 'export.ndjson'])).toMatchObject({ exitCode: 1, text: expect.stringMatching(/ERROR .* on n2/) });
 
-  const { view } = assess(await readRecord(join(cluster.folder, 'run.ndjson')), allChecks, { now: new Date() });
-  expect(withCommandAsSpec(view).ctx.cluster.specs?.[0]?.steps).toMatchObject([
+  const assessment = assess(await readRecord(join(cluster.folder, 'run.ndjson')), allChecks, { now: new Date() });
+  expect(withCommandAsSpec(assessment.view).ctx.cluster.specs?.[0]?.steps).toMatchObject([
     { action: { kind: 'chat', model: 'rotation/triage' }, expect: [{ kind: 'finishReason', matcher: { not: { equals: 'length' } } }] },
   ]);
+
+  const { document } = assessmentFor('service', assessment);
+  expect(document.findings.map(({ title }) => title)).toEqual(['Your tests (node) fail on n2']);
+  expect(JSON.stringify(document)).not.toMatch(/Give a title|FAILED title/);
 
   const replay = ['replay', 'run.ndjson', '--allow', 'spends'];
   expect(await cluster.run([...replay, '--', ...APPLICATION, 'title'])).toMatchObject({
@@ -95,6 +99,12 @@ test('streams, listings and a path that AISBF lacks pass, and the report names t
   const { exitCode, text } = await cluster.gate('fallback models stream', { ROUTE: 'rotation/turns' });
   expect(exitCode, text).toBe(0);
   expect(text).toContain('may have missed that of oak/oak-1 and elm/elm-1');
+});
+
+test('a nightly run may consist of the command alone', async () => {
+  await using cluster = await aCluster(1);
+  const { exitCode, text } = await cluster.run(['nightly', '--allow', 'spends', '--check', 'specs', '--', ...APPLICATION, 'hello']);
+  expect({ exitCode, text }).toMatchObject({ exitCode: 0, text: expect.stringContaining('✓ your tests (node)') });
 });
 
 test('a member whose reply only the tests reject is the suspect', async () => {
