@@ -29,9 +29,9 @@ describe('the advice for a lock', () => {
     expect(diagnosedWith('healthy@0.100.0', listingLocks(['old'])).findings).toMatchObject([{ id: 'provider-locked', fix: 'credentials' }]);
   });
 
-  test('suspects the key if another node is denied too', () => {
+  test('is that for a rejected key if the other nodes are denied too', () => {
     const { findings } = diagnosedWith('provider-401@0.100.0', listingLocks(['main'], 'n1'));
-    expect(findings.find(({ id }) => id === 'provider-locked')).toMatchObject({ fix: 'credentials' });
+    expect(findings).toMatchObject([{ id: 'provider-rejects-calls', fix: 'credentials' }]);
   });
 });
 
