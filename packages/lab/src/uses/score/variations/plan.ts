@@ -54,7 +54,7 @@ function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: Vari
   const { sameAs = [], masks = [], excludes = [] } = variation;
   const incompatibleIds = [...sameAs, ...masks, ...excludes];
   const cluster = labSpec({ nodes: 3 });
-  const requested = faults.length > 0 ? faults : allFaults.map(({ id }) => id);
+  const requested = faults.length > 0 ? faults : allFaults.filter((fault) => fault.refusal?.(cluster) === undefined).map(({ id }) => id);
   const possible = requested.flatMap((text) => {
     const { fault, target } = findFault(text, cluster);
     // `allFaults` holds only the faults that work without containers.
