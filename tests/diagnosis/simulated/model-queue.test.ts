@@ -104,8 +104,9 @@ test.each([
   ['chats', { maxLatencyMs: 30_000 }, {}],
   ['streams', { maxFirstTokenMs: 2000 }, { stream: true }],
 ])('without a queue, six timed %s take at most 1.3 times as long as untimed ones', async (_, limit, chat) => {
-  const timed = await gate({ slots: {}, specs: specsOn(SHOP, 6, { expect: limit }, chat) });
-  const untimed = await gate({ slots: {}, specs: specsOn(SHOP, 6, {}, chat) });
+  // Only untimed chats overlap at a balancer, so this compares the chats to the nodes.
+  const timed = await gate({ slots: {}, balancer: 'none', specs: specsOn(SHOP, 6, { expect: limit }, chat) });
+  const untimed = await gate({ slots: {}, balancer: 'none', specs: specsOn(SHOP, 6, {}, chat) });
   expect(timed.exitCode).toBe(0);
   expect(timed.seconds / untimed.seconds).toBeLessThanOrEqual(1.3);
 });
