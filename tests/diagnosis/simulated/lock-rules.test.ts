@@ -103,7 +103,7 @@ describe('know the members, or stay out', () => {
   });
 });
 
-describe('ask a provider only what its route would ask', () => {
+describe('send a provider only what its route would send', () => {
   test.each<[string, Partial<Scenario>]>([
     ['it needs no key', KEYLESS],
     ['the run cannot read whether it needs one', OVER_HTTP],
