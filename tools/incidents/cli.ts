@@ -4,6 +4,7 @@ import { Command } from 'commander';
 import { countBy, sortBy } from 'es-toolkit';
 import { z } from 'zod';
 import { allFaults } from '../../packages/lab/src/faults/registry.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
 import { isAllowed } from '../../packages/lab/src/uses/score/allowance.js';
 import type { Executed } from '../../tests/incident/support/project.js';
 import { walkThrough } from '../../tests/incident/walk-through.js';
@@ -24,7 +25,9 @@ const count = (text: string): number => z.coerce.number().int().nonnegative().pa
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 function chooseFaults(ids: readonly string[], { sample, seed, waits, real }: Options) {
-  const possible = allFaults.filter((fault) => (waits || !fault.waits) && (!real || fault.released));
+  const possible = allFaults
+    .filter((fault) => fault.refusal?.(labSpec({ nodes: 3 })) === undefined)
+    .filter((fault) => (waits || !fault.waits) && (!real || fault.released));
   const unknown = ids.find((id) => !possible.some((fault) => fault.id === id));
   if (unknown !== undefined)
     throw new Error(`Failed to choose ${unknown}: this lab has no such fault. Please see docs/reference/faults.md.`);
