@@ -1,17 +1,18 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { declaredModels } from '../../engine/chat/members.js';
 import { type Check, defineCheck } from '../../engine/check.js';
-import { attempt, together } from '../../engine/judging.js';
+import { afterAll, attempt, observeAll, together } from '../../engine/judging.js';
 import { mayLock } from '../../engine/node-release.js';
 import { globalIdentities, probedNodes } from '../../engine/nodes.js';
 import { pass } from '../../engine/results.js';
 import { howToReadSwitches, readSwitches, switchesOn } from '../../engine/rotation-switches.js';
 import type { RunView } from '../../judge/run-view.js';
+import { loginPageRequests } from '../../runner/detect-contract.js';
 import type { Complaint } from './complaint.js';
 
 const TITLE = 'members of routes';
 
-/** Sends what a gate sends to learn who is disabled. `memberComplaints` judges the responses. */
+/** Sends what a gate sends to learn each node's release, and who is disabled. `memberComplaints` judges the responses. */
 export const switchesCheck: Check = defineCheck({
   id: 'switches',
   title: TITLE,
@@ -21,8 +22,9 @@ export const switchesCheck: Check = defineCheck({
   needs: () => [[]],
   notApplicable: () => undefined,
   cells: () => [{ check: 'switches' }],
-  worstCase: (_test, { cluster }) => ({ requests: cluster.nodes.length * (cluster.identities.length + 1), completions: 0 }),
+  worstCase: (_test, { cluster }) => ({ requests: cluster.nodes.length * (cluster.identities.length + 2), completions: 0 }),
   *judge(_test, ctx) {
+    yield* observeAll(loginPageRequests(ctx.cluster, yield* afterAll()));
     yield* together(probedNodes(ctx.cluster).map(({ id }) => attempt(readSwitches(ctx, id))));
     return pass(TITLE, []);
   },
