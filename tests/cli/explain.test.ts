@@ -107,7 +107,7 @@ describe('searching the guides and the reference', () => {
   });
 
   test.each([
-    ['Vercel AI SDK', 'troubleshooting'],
+    ['Vercel AI SDK', 'your-tests'],
     ['structured output', 'troubleshooting'],
     ['playwright', 'lab-other-runners'],
     ['stream stalls', 'balancer-buffers-streams'],
