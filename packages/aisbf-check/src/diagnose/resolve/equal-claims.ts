@@ -79,7 +79,7 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
 }
 
 /** These placeholders of a wording name the suspect or, for `answerers`, the providers that served it. They may differ in equal claims. */
-export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
+export const OWN_VALUES = ['node', 'username', 'name', 'specFails', 'answerers'] as const;
 
 const DIGITS = /\d+/g;
 
