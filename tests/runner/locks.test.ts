@@ -154,7 +154,7 @@ describe('over plain HTTP', () => {
 
   async function doctorLine(keys: object) {
     await place.write('aisbf-check.yaml', JSON.stringify({ ...byName(), identities: IDENTITIES, specs, ...keys }));
-    const lines = JSON.parse((await place.runWith(lab.env, 'doctor', '--json', '--no-lab')).stdout);
+    const lines = JSON.parse((await place.runWith(lab.env, 'doctor', '--json')).stdout);
     return lines.find(({ title }: { title: string }) => title === 'members of routes');
   }
 
@@ -169,9 +169,9 @@ describe('over plain HTTP', () => {
     const lacks = (change: string) => ({ state: 'problem', detail: expect.stringContaining(change) });
     expect(await doctorLine({})).toMatchObject(lacks('set readRotations: true'));
     expect(await doctorLine({ identities: IDENTITIES.slice(1), readRotations: true })).toMatchObject(lacks('add a global token'));
-    expect(await doctorLine({ identities: [], authentication: false, specs: [{ name: 'a', chat: chat('hidden', 'hi') }] })).toMatchObject(
-      lacks('mcp.autoselect_tokens'),
-    );
+    expect(
+      await doctorLine({ identities: [], authentication: false, readRotations: true, specs: [spec('hidden', 'hi', { as: 'nobody' })] }),
+    ).toMatchObject(lacks('mcp.autoselect_tokens'));
     expect(await doctorLine({ readRotations: true })).toMatchObject({ state: 'ok' });
   });
 

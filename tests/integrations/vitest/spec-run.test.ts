@@ -94,7 +94,7 @@ test('a retry sends nothing that the first run withheld', async () => {
   const halfCharacter = 'name: a, as: nobody, chat: { model: rotation/r, prompt: "cut \\ud83d" }';
   const { outcome, retry } = await run(halfCharacter, 'allow: [spends]');
   const before = node.requests.length;
-  expect([outcome.message, await retry(1), node.requests.length]).toEqual([expect.stringContaining('not sent'), outcome, before]);
+  expect([outcome.message, await retry(1), node.requests.length]).toEqual([expect.stringContaining('Not sent'), outcome, before]);
 });
 
 test('other checks run only if the options name them', async () => {
