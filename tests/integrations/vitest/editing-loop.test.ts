@@ -132,7 +132,7 @@ test('a retry does not call a route on the only node that a member has failed on
   expect(tests).toEqual(['a n1']);
   const retried = await retry(findings[0]?.cases ?? [], 1);
   expect(sent).toEqual([]);
-  expect(retried).toContainEqual(expect.objectContaining({ message: expect.stringMatching(/Not repeated: .*east failed .* on n2/) }));
+  expect(retried).toEqual([{ state: 'skipped', message: expect.stringMatching(/not sent: east already failed .* on n2/) }]);
 });
 
 test('a re-run still calls a route on each node if a member has failed on all nodes', async () => {
