@@ -69,7 +69,7 @@ export interface SpecKind {
     readonly decidingRequest: { readonly event: string; readonly missed?: MissedExpectation };
     /** True if the command has failed although no response stands out. */
     readonly hasValidResponses: boolean;
-    /** What a repeat of the failure costs on one target. */
+    /** The number of requests that a repeat of the failure sends to one target. */
     readonly requestsOfRepeat: number;
     /** The variables that the command did not get, because they hold a secret of the cluster file. */
     readonly removedVariables: readonly string[];

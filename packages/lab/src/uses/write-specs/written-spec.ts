@@ -16,7 +16,7 @@ interface Signature {
   readonly spec: string;
   readonly requestName: string;
   readonly request: string;
-  /** Undefined for a file of version 0.2.0, in which changed headers cannot be told from another edit. */
+  /** A file of version 0.2.0 lacks this value, so changed headers there look like any other edit. */
   readonly headers: string | undefined;
   readonly hasBrokenLink: boolean;
 }
