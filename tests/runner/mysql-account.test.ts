@@ -8,7 +8,7 @@ import { LockedTables } from '../../packages/aisbf-check/src/runner/transports/s
 import { MysqlAccount } from '../../packages/aisbf-check/src/runner/transports/stores/mysql-account.js';
 import { classifyStoreError } from '../../packages/aisbf-check/src/runner/transports/stores/store-outcome.js';
 import { StoreReachability } from '../../packages/aisbf-check/src/runner/transports/stores/store-reachability.js';
-import { startProxysqlStandIn } from '../../packages/lab/src/components/net/proxysql-stand-in.js';
+import { startProxysqlStandIn } from '../../packages/lab/src/components/net/fake-proxysql.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../cli/tiny-node.js';
 import { type Stores, startStores } from './support/stores.js';

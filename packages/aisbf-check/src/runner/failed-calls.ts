@@ -3,7 +3,7 @@ import { wasReset } from '../engine/chat/member-reset.js';
 import { chatResultOf, countsAgainstProvider, isUncounted } from '../engine/guard/chat-result.js';
 import type { FailedCall } from '../engine/guard/provider-guard.js';
 import type { RunRecord } from '../record/events.js';
-import { possibleTargetsOf } from './scheduler/required-locks.js';
+import { possibleTargetsOf } from './scheduler/required-mutexes.js';
 
 /** A later run avoids these pairs of node and provider, because further failures would start a cooldown. */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {

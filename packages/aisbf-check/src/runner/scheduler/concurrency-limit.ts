@@ -1,4 +1,4 @@
-import { type Release, Semaphore } from './locks.js';
+import { type Release, Semaphore } from './mutexes.js';
 
 export class ConcurrencyLimit {
   readonly #targets = new Map<string, Semaphore>();

@@ -5,7 +5,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { isExpensive } from '../../patterns/standstills.js';
 import { allowsOverlap } from '../scheduler/node-turns.js';
-import { possibleTargetsOf } from '../scheduler/required-locks.js';
+import { possibleTargetsOf } from '../scheduler/required-mutexes.js';
 import { gotResponse, type Ledger, type Ledgers } from './ledger.js';
 import { type SendSideProbe, showsBlockedNode } from './side-probe.js';
 

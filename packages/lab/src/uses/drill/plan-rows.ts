@@ -7,7 +7,7 @@ import type { LabSpec } from '../../topology/spec.js';
 import { hasChat, modelsKeyOf, modelsOf, type Spec } from './drill-specs.js';
 import { membersOf, upstreamsOf } from './reach.js';
 import { routeName, specOfRoute } from './route-specs.js';
-import { standInsReachedBy } from './stand-ins.js';
+import { standInsReachedBy } from './stubs.js';
 
 /** A row of a drill's table: a route, or a spec (a test that the user wrote). A route is run as a generated spec with one chat. */
 export interface PlannedRow {

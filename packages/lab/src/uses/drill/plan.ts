@@ -19,7 +19,7 @@ import type { Spec } from './drill-specs.js';
 import { OUTAGE_KINDS, planOutages } from './plan-outages.js';
 import { type PlannedRow, planRows } from './plan-rows.js';
 import type { Outage, ReportedStandIn } from './report.js';
-import { standInsOf } from './stand-ins.js';
+import { standInsOf } from './stubs.js';
 
 // A drill rehearses outages in a lab, which is a local cluster that runs on a team's own AISBF configuration files. Its result is a table
 // with a row for each route or spec (a test that the user wrote), and a column for each outage.

@@ -14,7 +14,7 @@ import { type DrillCell, type DrillReport, type DrillRow, exitCodeOf, type Outag
 import { otherModeNotes } from './sentences.js';
 import { showCommand } from './show-command.js';
 import { asWritten, inBothModes } from './spec-forms.js';
-import { endedBeforeProviders, notMeasured } from './stand-ins.js';
+import { endedBeforeProviders, notMeasured } from './stubs.js';
 import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 
 /** A released node serves one chat at a time, but a fake one lets the waits of several overlap. */

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
 import { withoutMsw } from 'fake-aisbf/net';
 import { createConnection } from 'mysql2/promise';
-import { startProxysqlStandIn } from '../../components/net/proxysql-stand-in.js';
+import { startProxysqlStandIn } from '../../components/net/fake-proxysql.js';
 import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 

@@ -1,7 +1,7 @@
 import type { BracketResponse, Observation, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest } from '../../../model/probe-request.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../../scheduler/permissions.js';
-import { bearerKey, tokenLocks } from '../../scheduler/required-locks.js';
+import { bearerKey, tokenLocks } from '../../scheduler/required-mutexes.js';
 import type { Session } from '../../session.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { sendHttp, skipIfHarmful, skipIfInterrupted } from '../send-http.js';

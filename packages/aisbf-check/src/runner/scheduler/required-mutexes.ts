@@ -2,7 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { isMemberChat } from '../../model/chat-purpose.js';
 import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
-import type { LockRequest } from './locks.js';
+import type { LockRequest } from './mutexes.js';
 
 /** A lock of a lower rank is acquired first. */
 const RANK = { test: 0, token: 1, providerGroup: 2, provider: 3, order: 4 } as const;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { baseCluster } from '../../../testing/checks/context.js';
 import { ProviderGuard } from '../../engine/guard/provider-guard.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
-import { chatLocks } from './required-locks.js';
+import { chatLocks } from './required-mutexes.js';
 
 const chatTo = (to: Destination, who: string, group: string): HttpRequest => ({
   kind: 'http',
