@@ -112,7 +112,7 @@ function oneExclusiveTestAtATime(candidates: Probes): Probes {
 
 /**
  * Large bodies and streams are not cheap, because they take long and reveal little. A chat through the balancer is not cheap, because it
- * locks its provider on every node. A chat to a route with several providers mostly repeats what the direct chats show.
+ * holds the mutex of its provider on every node. A chat to a route with several providers mostly repeats what the direct chats show.
  */
 function isCheap(probe: ProbeRequest): boolean {
   if (phaseOf(probe) > PHASE.directChats) return false;

@@ -30,8 +30,8 @@ export class Semaphore {
   }
 }
 
-/** A lock that is shared by any number of holders of one group, or held exclusively. Waiters are admitted first come first served. */
-class GroupLock {
+/** A mutex that is shared by any number of holders of one group, or held exclusively. Waiters are admitted first come first served. */
+class GroupMutex {
   #holders = 0;
   #group: string | undefined;
   readonly #queue: { readonly group: string | undefined; readonly enter: () => void }[] = [];
@@ -61,34 +61,34 @@ class GroupLock {
   }
 }
 
-/** Names a lock to acquire. Holders with the same `group` share it, and without a group it is exclusive. */
-export interface LockRequest {
+/** Names a mutex to acquire. Holders with the same `group` share it, and without a group it is exclusive. */
+export interface MutexRequest {
   readonly key: string;
   /** Requests with the same key must have the same rank. */
   readonly rank: number;
   readonly group?: string;
 }
 
-/** A set of named locks. They are always acquired in the order of their ranks and then keys, which rules out deadlocks. */
-export class Locks {
-  readonly #locks = new Map<string, GroupLock>();
+/** A set of named mutexes. They are always acquired in the order of their ranks and then keys, which rules out deadlocks. */
+export class Mutexes {
+  readonly #mutexes = new Map<string, GroupMutex>();
 
-  async acquire(requests: readonly LockRequest[]): Promise<Release> {
+  async acquire(requests: readonly MutexRequest[]): Promise<Release> {
     if (requests.length === 0) return () => undefined;
     const uniqueByKey = new Map(requests.map((request) => [request.key, request]));
     const inOrder = sortBy([...uniqueByKey.values()], ['rank', 'key']);
     const held: Release[] = [];
-    for (const { key, group } of inOrder) held.push(await this.#lock(key).acquire(group));
+    for (const { key, group } of inOrder) held.push(await this.#mutex(key).acquire(group));
     return () => {
       for (const release of held) release();
     };
   }
 
-  #lock(key: string): GroupLock {
-    const existing = this.#locks.get(key);
+  #mutex(key: string): GroupMutex {
+    const existing = this.#mutexes.get(key);
     if (existing) return existing;
-    const lock = new GroupLock();
-    this.#locks.set(key, lock);
-    return lock;
+    const mutex = new GroupMutex();
+    this.#mutexes.set(key, mutex);
+    return mutex;
   }
 }

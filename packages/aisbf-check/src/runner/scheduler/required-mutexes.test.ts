@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { baseCluster } from '../../../testing/checks/context.js';
 import { ProviderGuard } from '../../engine/guard/provider-guard.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
-import { chatLocks } from './required-mutexes.js';
+import { chatMutexes } from './required-mutexes.js';
 
 const chatTo = (to: Destination, who: string, group: string): HttpRequest => ({
   kind: 'http',
@@ -16,7 +16,7 @@ const chatTo = (to: Destination, who: string, group: string): HttpRequest => ({
   chat: { kind: 'rotation', providers: undefined, sentinel: group },
 });
 const exclusive = (request: HttpRequest): readonly string[] =>
-  chatLocks(request, baseCluster, false).flatMap(({ key, group }) => (group === undefined ? [key] : []));
+  chatMutexes(request, baseCluster, false).flatMap(({ key, group }) => (group === undefined ? [key] : []));
 const n1: Destination = { kind: 'node', id: 'n1' };
 const n2: Destination = { kind: 'node', id: 'n2' };
 

@@ -2,9 +2,9 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { isMemberChat } from '../../model/chat-purpose.js';
 import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
-import type { LockRequest } from './mutexes.js';
+import type { MutexRequest } from './mutexes.js';
 
-/** A lock of a lower rank is acquired first. */
+/** A mutex of a lower rank is acquired first. */
 const RANK = { test: 0, token: 1, providerGroup: 2, provider: 3, order: 4 } as const;
 
 /** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
@@ -22,41 +22,41 @@ interface ChatState {
   readonly isServed?: boolean;
 }
 
-/** These locks let each provider get one chat at a time from each node. */
-export function chatLocks(
+/** These mutexes let each provider get one chat at a time from each node. */
+export function chatMutexes(
   request: HttpRequest,
   cluster: Cluster,
-  isTokenLocked: boolean,
+  holdsTokenMutex: boolean,
   { hasRouteCompleted, isServed }: ChatState = {},
-): readonly LockRequest[] {
+): readonly MutexRequest[] {
   if (!request.chat) return [];
   const { sentinel, providers = sentinel === undefined ? [] : [sentinel] } = request.chat;
-  const locks: LockRequest[] = [];
+  const mutexes: MutexRequest[] = [];
   // A route with unknown providers gets one chat at a time in the whole cluster, until it has completed one.
-  if (sentinel !== undefined && !hasRouteCompleted) locks.push({ rank: RANK.providerGroup, key: `group ${sentinel}` });
+  if (sentinel !== undefined && !hasRouteCompleted) mutexes.push({ rank: RANK.providerGroup, key: `group ${sentinel}` });
   // The reset after a member's rejection must not wait behind the chat of another member.
-  if (isMemberChat(request)) locks.push({ rank: RANK.providerGroup, key: `members on ${destinationName(request.to)}` });
-  if (!isTokenLocked) locks.push({ rank: RANK.token, key: bearerKey(request), group: 'completion' });
+  if (isMemberChat(request)) mutexes.push({ rank: RANK.providerGroup, key: `members on ${destinationName(request.to)}` });
+  if (!holdsTokenMutex) mutexes.push({ rank: RANK.token, key: bearerKey(request), group: 'completion' });
   const sharing = isServed ? { group: 'served' } : {};
   for (const target of possibleTargetsOf(request, cluster)) {
-    for (const provider of providers) locks.push({ rank: RANK.provider, key: `provider ${provider} on ${target}`, ...sharing });
+    for (const provider of providers) mutexes.push({ rank: RANK.provider, key: `provider ${provider} on ${target}`, ...sharing });
   }
-  return locks;
+  return mutexes;
 }
 
-/** Returns the lock under which requests go to a target one by one, for checks that depend on the order of arrival. */
-export const orderLock = ({ to }: HttpRequest): LockRequest => ({ rank: RANK.order, key: `order ${destinationName(to)}` });
+/** Returns the mutex under which requests go to a target one by one, for checks that depend on the order of arrival. */
+export const orderMutex = ({ to }: HttpRequest): MutexRequest => ({ rank: RANK.order, key: `order ${destinationName(to)}` });
 
 /** While a bracket measures how much a usage counter rises, no other chat may use the bracket's tokens. */
-export function tokenLocks(brackets: readonly BracketRequest[]): readonly LockRequest[] {
+export function tokenMutexes(brackets: readonly BracketRequest[]): readonly MutexRequest[] {
   const measuresUsage = (bracket: BracketRequest): boolean => bracket.after.some((step) => step.until.kind === 'risen-by');
   const chats = brackets.filter(measuresUsage).flatMap((bracket) => bracket.stimuli.filter((request) => request.chat));
   return chats.map((chat) => ({ rank: RANK.token, key: bearerKey(chat) }));
 }
 
-/** Returns the lock under which a test goes to one target at a time. It is acquired by itself, before all others. */
-export const testLock = ({ chat }: HttpRequest): LockRequest => ({ rank: RANK.test, key: `test ${chat?.declared?.call}` });
+/** Returns the mutex under which a test goes to one target at a time. It is acquired by itself, before all others. */
+export const testMutex = ({ chat }: HttpRequest): MutexRequest => ({ rank: RANK.test, key: `test ${chat?.declared?.call}` });
 
 /** Under these, the chats that a provider may deny go to it one at a time, through all nodes together. */
-export const aloneLocks = ({ chat }: HttpRequest): readonly LockRequest[] =>
+export const aloneMutexes = ({ chat }: HttpRequest): readonly MutexRequest[] =>
   (chat?.providers ?? []).map((provider) => ({ rank: RANK.test, key: `alone with ${provider}` }));

@@ -6,10 +6,10 @@ const MIN_RECORDED_WAIT_MS = 10;
 interface Waiting {
   readonly wantedMs: number;
   phaseMs: number;
-  lockMs: number;
+  mutexMs: number;
 }
 
-/** Measures how long each probe waited before it was sent: for the scheduler's constraints, for locks, and for limits. `--timing` shows it. */
+/** Measures how long each probe waited before it was sent: for the scheduler's constraints, for mutexes, and for limits. `--timing` shows it. */
 export class QueueTimes {
   readonly #waiting = new Map<string, Waiting>();
 
@@ -19,7 +19,7 @@ export class QueueTimes {
   /** Notes that test cases want these probes. Only the first call for a probe counts. */
   want(requests: readonly ProbeRequest[]): void {
     const wantedMs = this.now();
-    for (const { key } of requests) if (!this.#waiting.has(key)) this.#waiting.set(key, { wantedMs, phaseMs: 0, lockMs: 0 });
+    for (const { key } of requests) if (!this.#waiting.has(key)) this.#waiting.set(key, { wantedMs, phaseMs: 0, mutexMs: 0 });
   }
 
   begin(requests: readonly ProbeRequest[]): void {
@@ -30,9 +30,9 @@ export class QueueTimes {
     }
   }
 
-  locked({ key }: ProbeRequest, sinceMs: number): void {
+  afterMutex({ key }: ProbeRequest, sinceMs: number): void {
     const waiting = this.#waiting.get(key);
-    if (waiting !== undefined) waiting.lockMs += this.now() - sinceMs;
+    if (waiting !== undefined) waiting.mutexMs += this.now() - sinceMs;
   }
 
   /** Returns and forgets the waits of a probe. Returns undefined if it was sent at once. */
@@ -40,11 +40,11 @@ export class QueueTimes {
     const waiting = this.#waiting.get(request.key);
     if (waiting === undefined) return undefined;
     this.#waiting.delete(request.key);
-    const { wantedMs, phaseMs, lockMs } = waiting;
+    const { wantedMs, phaseMs, mutexMs } = waiting;
     const pauseMs = 'pauseMs' in request ? (request.pauseMs ?? 0) : 0;
     // Apart from the probe's deliberate pause, the remaining time was spent waiting for concurrency and rate limits.
-    const limitMs = Math.max(0, sentMs - wantedMs - phaseMs - lockMs - pauseMs);
-    const totalMs = phaseMs + lockMs + limitMs;
-    return totalMs < MIN_RECORDED_WAIT_MS ? undefined : { phaseMs, lockMs, limitMs };
+    const limitMs = Math.max(0, sentMs - wantedMs - phaseMs - mutexMs - pauseMs);
+    const totalMs = phaseMs + mutexMs + limitMs;
+    return totalMs < MIN_RECORDED_WAIT_MS ? undefined : { phaseMs, lockMs: mutexMs, limitMs };
   }
 }

@@ -1,7 +1,7 @@
 import type { BracketResponse, Observation, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest } from '../../../model/probe-request.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../../scheduler/permissions.js';
-import { bearerKey, tokenLocks } from '../../scheduler/required-mutexes.js';
+import { bearerKey, tokenMutexes } from '../../scheduler/required-mutexes.js';
 import type { Session } from '../../session.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { sendHttp, skipIfHarmful, skipIfInterrupted } from '../send-http.js';
@@ -24,11 +24,11 @@ export async function runBrackets(session: Session, brackets: readonly BracketRe
   const fromMs = session.now();
   const states = brackets.map((bracket): BracketState => ({ bracket, before: [], teardown: new Teardown(session, bracket), problems: [] }));
   for (const state of states) skipIfForbidden(session, state);
-  const unlock = await session.locks.acquire(tokenLocks(stillRunning(states).map((state) => state.bracket)));
+  const release = await session.mutexes.acquire(tokenMutexes(stillRunning(states).map((state) => state.bracket)));
   try {
     await runSteps(session, states);
   } finally {
-    unlock();
+    release();
     for (const state of states) {
       const aborted: Outcome = { kind: 'unanswered', class: 'observer', message: 'the test sequence was aborted' };
       session.observe(state.bracket, state.result ?? state.earlyOutcome ?? aborted, fromMs);
@@ -103,13 +103,13 @@ async function prepare(session: Session, state: BracketState): Promise<void> {
 
 async function sendStimuli(session: Session, states: readonly BracketState[]): Promise<ReadonlyMap<string, Observation>> {
   const brackets = states.map((state) => state.bracket);
-  const heldLockKeys = new Set(tokenLocks(brackets).map((lock) => lock.key));
+  const heldMutexKeys = new Set(tokenMutexes(brackets).map((mutex) => mutex.key));
   const stimuli = new Map(brackets.flatMap((bracket) => bracket.stimuli).map((stimulus) => [stimulus.key, stimulus]));
   const observations = await Promise.all(
     [...stimuli.values()].map((stimulus) => {
       const earlierObservation = session.responses.get(stimulus.key);
       if (earlierObservation && !mustSend(session, stimulus, brackets)) return earlierObservation;
-      return sendHttp(session, stimulus, { holdsTokenLock: heldLockKeys.has(bearerKey(stimulus)) });
+      return sendHttp(session, stimulus, { holdsTokenMutex: heldMutexKeys.has(bearerKey(stimulus)) });
     }),
   );
   return new Map(observations.map((observation) => [observation.question.key, observation]));
