@@ -36,7 +36,7 @@ async function cacheOldAnswer(chat: object): Promise<string> {
 }
 
 async function runGate(chat: object, keys: object = {}, spec: object = {}, env: object = {}) {
-  const cluster = join(lab.internals.warden.dir, 'cached-answers.yaml');
+  const cluster = join(lab.internals.watchdog.dir, 'cached-answers.yaml');
   const specs = [{ name: 'the bot greets', as: 'ops', chat, expect: { content: { contains: 'hello from' } }, ...spec }];
   writeFileSync(cluster, JSON.stringify({ ...pick(declared, ['nodes', 'entry', 'identities', 'redis', 'neighbours']), specs, ...keys }));
   return runAndReplay({ cluster, env: { ...lab.env, ...env }, quick: true, allow: ['spends'] });

@@ -23,7 +23,7 @@ const lab = await startLab({ engine: 'native', identities: ['ops', 'admin', 'pro
 afterAll(() => lab.stop());
 afterEach(() => lab.revert());
 
-const cluster = join(lab.internals.warden.dir, 'specs-alone.yaml');
+const cluster = join(lab.internals.watchdog.dir, 'specs-alone.yaml');
 
 function gate(clusterFile: string, options: RunChecksOptions = {}) {
   writeFileSync(cluster, clusterFile);
@@ -319,7 +319,7 @@ test('a node with another Redis prefix is the suspect with routes and with specs
 
 test('a node on a second primary passes, and is named once that server has stopped replicating', async () => {
   const node = lab.node('aisbf-3');
-  const second = await startMariadb(lab.internals.warden, { name: 'second', args: ['--log-bin=binlog', '--server-id=2'] });
+  const second = await startMariadb(lab.internals.watchdog, { name: 'second', args: ['--log-bin=binlog', '--server-id=2'] });
   // Each primary needs ids of its own. Otherwise two inserts at the same moment stop the replication.
   await lab.mysql.script('SET GLOBAL auto_increment_increment = 2');
   await second.script('SET GLOBAL auto_increment_increment = 2, auto_increment_offset = 2');

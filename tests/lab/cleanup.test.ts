@@ -32,7 +32,7 @@ describe('a stopped lab', () => {
     const lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-on-other-database-server', 'balancer-keeps-dead-node'] });
     // This fault starts a proxy in this process. Like a fault injected at startup, it is never reverted.
     await balancerRejectsEveryone.on(lab, '').inject();
-    const folder = lab.internals.warden.dir;
+    const folder = lab.internals.watchdog.dir;
     const ports = portsOf(lab);
     expect(processesOf(folder).length).toBeGreaterThan(4);
     await lab.stop();

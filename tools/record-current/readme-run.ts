@@ -27,7 +27,7 @@ function shownInReadme(root: string, file: string): unknown {
 /** Records one fault into `folder`, with README's cluster file and spec, the balancer, the stores and the neighbour. */
 export async function recordWithReadmeFile(fault: FaultCase, root: string, folder: string): Promise<void> {
   await using lab = await startLab({ engine: 'native', script: [{ toolCall: { name: 'get_order' } }] });
-  const cwd = lab.internals.warden.dir;
+  const cwd = lab.internals.watchdog.dir;
   const targeted = findFault(fault, lab.spec).fault.on(lab, fault.place);
   await withFaults([targeted], async () => {
     const content = {

@@ -17,7 +17,7 @@ describeDocker('a lab behind HAProxy, on MySQL and Valkey', () => {
 
   it('uses the chosen images', async () => {
     const docker = await connectDocker();
-    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
+    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.watchdog.dir}`] } });
     const images = Object.fromEntries(containers.map(({ Image, Labels }) => [Labels[PART_LABEL], Image]));
     expect(images).toMatchObject({
       balancer: expect.stringContaining('haproxy'),

@@ -78,7 +78,7 @@ describeDocker('a lab in containers', () => {
 
   it('publishes ports on loopback only', async () => {
     const docker = await connectDocker();
-    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
+    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.watchdog.dir}`] } });
     const published = containers.flatMap(({ Ports }) => Ports).filter(({ PublicPort }) => PublicPort !== undefined);
     expect(published.length).toBeGreaterThanOrEqual(7);
     expect(new Set(published.map(({ IP }) => IP))).toEqual(new Set(['127.0.0.1']));
@@ -87,7 +87,7 @@ describeDocker('a lab in containers', () => {
     const requested = details.flatMap(({ HostConfig }) => Object.values(HostConfig.PortBindings ?? {}).flat());
     expect(requested).toMatchObject(published.map(() => ({ HostIp: '127.0.0.1' })));
     const networks = containers.flatMap(({ NetworkSettings }) => Object.keys(NetworkSettings.Networks));
-    expect(networks.filter((name) => !name.startsWith(basename(lab.internals.warden.dir)))).toEqual([]);
+    expect(networks.filter((name) => !name.startsWith(basename(lab.internals.watchdog.dir)))).toEqual([]);
   });
 
   it('gives each node its own source address', () => {

@@ -97,7 +97,7 @@ test('no address in the files is contacted, and no key, path or unknown field re
     statuses.set(model, (await send(`${lab.nodes[0]?.url}/api/v1/chat/completions`, { token: lab.token('ops'), json })).status);
   }
 
-  const written = readdirSync(lab.internals.warden.dir, { recursive: true, withFileTypes: true })
+  const written = readdirSync(lab.internals.watchdog.dir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.(json|log|yaml)$/.test(entry.name))
     .map((entry) => join(entry.parentPath, entry.name));
   expect(Object.fromEntries(statuses)).toMatchObject({

@@ -33,7 +33,7 @@ ${servers.map((server) => `  ${server}`).join('\n')}
 export async function startHaproxy(lab: Lab): Promise<Haproxy> {
   const program = programPath('haproxy');
   const hold = await holdPort();
-  const folder = join(lab.internals.warden.dir, 'haproxy');
+  const folder = join(lab.internals.watchdog.dir, 'haproxy');
   await mkdir(folder, { recursive: true });
   const file = join(folder, 'haproxy.cfg');
   const servers = lab.nodes.map(({ spec, own }) => `server ${spec.name} ${own.host}:${own.port}`);
@@ -44,7 +44,7 @@ export async function startHaproxy(lab: Lab): Promise<Haproxy> {
     command: program,
     args: ['-db', '-f', file],
     env: process.env,
-    watchdog: lab.internals.warden,
+    watchdog: lab.internals.watchdog,
     // HAProxy forwards requests until it has checked and ejected every node.
     ready: async () => (await send(`${url}/`, { timeoutMs: 2000 })).status === 503,
     readyTimeoutMs: 30_000,

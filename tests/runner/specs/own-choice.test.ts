@@ -41,7 +41,7 @@ const applicationAsks = (messages: readonly object[]) =>
 
 /** Returns the printed command for the chat of the run. */
 async function run(keys: object): Promise<string> {
-  const cluster = join(lab.internals.warden.dir, 'own-choice.yaml');
+  const cluster = join(lab.internals.watchdog.dir, 'own-choice.yaml');
   writeFileSync(cluster, JSON.stringify({ ...pick(parse(lab.clusterFile), ['nodes', 'identities']), limits: { observeMs: 0 }, ...keys }));
   const checks = allChecks.filter(({ id }) => id === ('specs' in keys ? 'specs' : 'route-matrix'));
   const { view } = await runAndReplay({ cluster, env: lab.env, checks, allow: ['spends'] });

@@ -58,7 +58,7 @@ export const CACHE_LOOKALIKES: readonly Lookalike[] = [
     async inject(injector, lab) {
       const { host, port } = lab.redis.endpoint;
       await lab.redis.command('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
-      const replica = await startRedis(lab.internals.warden, { name: 'redis-replica', args: ['--replicaof', host, String(port)] });
+      const replica = await startRedis(lab.internals.watchdog, { name: 'redis-replica', args: ['--replicaof', host, String(port)] });
       injector.onRevert(() => replica.stop());
       injector.editVariables((value) => value.replace(`:${port}/`, `:${replica.endpoint.port}/`));
     },

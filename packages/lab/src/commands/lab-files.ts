@@ -20,7 +20,7 @@ export interface LabFiles {
 
 const OWNER_ONLY_MODE = 0o600;
 
-const labFolder = (lab: Lab): string => lab.internals.warden.dir;
+const labFolder = (lab: Lab): string => lab.internals.watchdog.dir;
 
 export const defaultClusterText = (lab: Lab, origin: LabOrigin): string => `${lab.clusterFile}${yamlText({ lab: origin })}`;
 

@@ -13,8 +13,8 @@ import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
 export interface LabInternals {
   /** Every token and password of the lab. */
   readonly secrets: LabSecrets;
-  /** The watchdog. When the lab stops, it kills the processes that faults have started. Its `dir` is the lab's temporary folder. */
-  readonly warden: LabWatchdog;
+  /** When the lab stops, this kills the processes that faults have started. Its `dir` is the lab's temporary folder. */
+  readonly watchdog: LabWatchdog;
   /** The SQL that creates the nodes' tables. */
   readonly tables: string;
   /** False if a bug keeps the nodes' release from connecting to MySQL. */

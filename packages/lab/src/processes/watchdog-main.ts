@@ -1,5 +1,5 @@
 /**
- * The entry point of a lab's watchdog process (the "watchdog"). It waits until the pipe from the lab's process closes, for any reason, and
+ * The entry point of a lab's watchdog process. It waits until the pipe from the lab's process closes, for any reason, and
  * then kills the lab's processes and removes its folder. Its argument is the lab's folder.
  */
 import { destroyLab } from './end-lab.js';

@@ -17,11 +17,11 @@ export function nodeUrls(node: LabNode): { readonly proxiedUrl: string; readonly
 export const labGlobalToken = (lab: Lab): string => lab.internals.secrets.own;
 
 /** Returns the lab's temporary folder, which is deleted when the lab stops. */
-export const labTempDir = (lab: Lab): string => lab.internals.warden.dir;
+export const labTempDir = (lab: Lab): string => lab.internals.watchdog.dir;
 
 /** Registers a cleanup that runs when the lab stops. */
 export function onLabStop(lab: Lab, cleanUp: () => void): void {
-  lab.internals.warden.onRelease(cleanUp);
+  lab.internals.watchdog.onRelease(cleanUp);
 }
 
 /** Installs a middleware that sees every request before the balancer forwards it. */

@@ -41,7 +41,7 @@ export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> 
 
 export async function writeClusterFile(lab: Lab, userFile: UserClusterFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
-  const file = join(lab.internals.warden.dir, 'scenario.yaml');
+  const file = join(lab.internals.watchdog.dir, 'scenario.yaml');
   await writeFile(file, lab.clusterFile, { mode: 0o600 });
   return file;
 }

@@ -54,7 +54,7 @@ export const caches: VariationGroup = {
       id: 'cache-on-second-redis',
       title: 'responses are cached in a Redis of their own',
       async apply(context) {
-        const secondRedis = await startRedis(context.lab.internals.warden, { name: 'response-redis' });
+        const secondRedis = await startRedis(context.lab.internals.watchdog, { name: 'response-redis' });
         context.onRevert(secondRedis.stop);
         await configureResponseCache(context, { redis_port: secondRedis.endpoint.port });
       },

@@ -15,7 +15,7 @@ export const proxysql: Variation = {
   title: 'the accounts of the cluster file reach the database through a stand-in for ProxySQL, with a rule that sends `SELECT` to readers',
   source: 'https://proxysql.com/documentation/error-codes',
   async apply(context) {
-    const labFolder = context.lab.internals.warden.dir;
+    const labFolder = context.lab.internals.watchdog.dir;
     const socket = join(labFolder, 'proxysql.sock');
     const proxy = await startProxysqlStandIn(socket, context.lab.mysql.endpoint);
     context.onRevert(() => proxy[Symbol.dispose]());

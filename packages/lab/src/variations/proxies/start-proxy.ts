@@ -47,7 +47,7 @@ const READY_TIMEOUT_MS = 60_000;
 
 /** The proxy stops when the variation is reverted. */
 export async function startProxy({ lab, onRevert }: VariationContext, config: ProxyConfig, upstreams: readonly Upstream[]) {
-  const { warden: watchdog } = lab.internals;
+  const { watchdog } = lab.internals;
   const binary = programPath(config.program);
   const { port, release } = await holdPort();
   watchdog.onRelease(release);

@@ -5,7 +5,7 @@ import type { VariationContext } from '../variation.js';
 import { nginx } from './nginx.js';
 import type { ProxyConfig } from './start-proxy.js';
 
-const labFolderOf = ({ lab }: VariationContext): string => lab.internals.warden.dir;
+const labFolderOf = ({ lab }: VariationContext): string => lab.internals.watchdog.dir;
 
 export const caCertificatePath = (context: VariationContext): string => join(labFolderOf(context), 'company-authority.pem');
 
