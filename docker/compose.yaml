@@ -5,7 +5,7 @@
 #   . docker/by-hand/lab.env && npx --no-install aisbf-check diagnose --cluster docker/by-hand/aisbf-check.yaml
 #   docker compose -f docker/compose.yaml down -v && rm -r docker/by-hand
 #
-# Images are the lab's, by the same variables. Where no registry is reached: npm run images, then name the stand-ins, e.g.
+# Images are the lab's, by the same variables. Where no registry is reached: npm run images, then name the substitutes, e.g.
 #   AISBF_CHECK_IMAGE_MYSQL=NAME (docker image ls "aisbf-check/*" lists them). The image of the nodes is docker/node/Dockerfile's;
 # AISBF_CHECK_IMAGE_NODE names another. Where MySQL's image is MariaDB, AISBF_CHECK_DATABASE_PROGRAM=mariadbd.
 # A test compares this file with what the lab itself starts.

@@ -3,7 +3,7 @@
 #
 #   docker build -t aisbf-check-node docker/node
 #
-# Where no registry is reached `npm run images` makes a stand-in with the same interface of this machine's own packages.
+# Where no registry is reached `npm run images` makes a substitute with the same interface of this machine's own packages.
 ARG BASE=node:26-slim
 FROM ${BASE}
 RUN apt-get update -qq \

@@ -117,7 +117,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test.each(['review', 'outer', 'choice', 'selector'])('route %s could reach a stand-in, so none of its tests has a result', (id) => {
+test.each(['review', 'outer', 'choice', 'selector'])('route %s could reach a stub, so none of its tests has a result', (id) => {
   const { healthy, cells = [] } = row(`route ${id}`) ?? {};
   expect(cells).toHaveLength(report.outages.length);
   for (const outcome of [healthy, ...cells]) expect(outcome).toMatchObject({ status: 'unknown', standIns: ['login'] });
@@ -127,7 +127,7 @@ test('a chat that is written as a request goes through the outages', () => {
   expect(['spare down', 'first down'].map((outage) => cell('written out', outage)?.status)).toEqual(['fail', 'pass']);
 });
 
-test('a chat that cannot reach the stand-in has a result', () => {
+test('a chat that cannot reach the stub has a result', () => {
   expect(['route fallback', 'refused'].map((name) => row(name)?.healthy.status)).toEqual(['pass', 'pass']);
 });
 
@@ -176,7 +176,7 @@ test('the order of outages changes no cell, and --assume gives results', async (
     expect(results(name, other)).toEqual(results(name, report));
   }
   expect(other.exitCode).toBe(0);
-  expect(renderText(other)).toMatch(/PASS {2}4 of 4 required outage tests passed; .* Stand-ins were assumed for login\./);
+  expect(renderText(other)).toMatch(/PASS {2}4 of 4 required outage tests passed; .* Stubs were assumed for login\./);
 });
 
 test('names a spare that loses tools or has a doubled path, and asks for the response that it cannot make up', async () => {

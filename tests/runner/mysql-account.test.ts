@@ -8,7 +8,7 @@ import { LockedTables } from '../../packages/aisbf-check/src/runner/transports/s
 import { MysqlAccount } from '../../packages/aisbf-check/src/runner/transports/stores/mysql-account.js';
 import { classifyStoreError } from '../../packages/aisbf-check/src/runner/transports/stores/store-outcome.js';
 import { StoreReachability } from '../../packages/aisbf-check/src/runner/transports/stores/store-reachability.js';
-import { startProxysqlStandIn } from '../../packages/lab/src/components/net/fake-proxysql.js';
+import { startFakeProxysql } from '../../packages/lab/src/components/net/fake-proxysql.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../cli/tiny-node.js';
 import { type Stores, startStores } from './support/stores.js';
@@ -114,21 +114,21 @@ test('others see a row at once although the server begins sessions without autoc
 
 const urlOver = (socket: string): string => `${stores.mysqlTarget.url.reveal()}?socketPath=${encodeURIComponent(socket)}`;
 
-test('a statement succeeds after a stand-in for ProxySQL has bound every idle connection to the writers', async () => {
+test('a statement succeeds after a fake ProxySQL has bound every idle connection to the writers', async () => {
   await using place = await aWorkspace();
   const socket = join(place.folder, 'proxy');
-  using _proxy = await startProxysqlStandIn(socket, stores.mariadb.endpoint);
+  using _proxy = await startFakeProxysql(socket, stores.mariadb.endpoint);
   const account = new MysqlAccount(new Secret('URL', urlOver(socket)), true, 5_000, new StoreReachability(), new LockedTables());
   await Promise.all([1, 2, 3].map(() => account.query('SHOW TABLES', [])));
   expect(await account.query('SELECT 1 AS one', [])).toMatchObject({ result: [{ one: 1 }] });
   account.close();
 });
 
-test('a stand-in for ProxySQL without servers is named as that, not as missing columns', async () => {
+test('a fake ProxySQL without servers is named as that, not as missing columns', async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   const socket = join(place.folder, 'proxy');
-  using _proxy = await startProxysqlStandIn(socket, stores.mariadb.endpoint, { hasServers: false });
+  using _proxy = await startFakeProxysql(socket, stores.mariadb.endpoint, { hasServers: false });
   const file = await place.write('c.yaml', `${tinyClusterFile([node])}mysql: { url: "\${URL}" }\n`);
   const { document } = await runChecks({ cluster: join(place.folder, file), env: { TINY_TOKEN, URL: urlOver(socket) } });
   expect(document.findings.filter(({ severity }) => severity !== 'warning')).toMatchObject([

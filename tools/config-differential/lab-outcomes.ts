@@ -8,8 +8,8 @@ import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
 import type { LabSpec } from '../../packages/lab/src/topology/spec.js';
 import { type Outcomes, REJECTED, sendFirstChats } from './first-chats.js';
 
-/** Whether a chat with this model can call a provider that the lab declares a stand-in. */
-function reachesStandIn(spec: LabSpec, model: string, visited: readonly string[] = []): boolean {
+/** Whether a chat with this model can call a provider that the lab declares a stub. */
+function reachesStub(spec: LabSpec, model: string, visited: readonly string[] = []): boolean {
   if (visited.includes(model)) return false;
   const [kind = '', ...rest] = model.split('/');
   const id = rest.join('/');
@@ -20,15 +20,15 @@ function reachesStandIn(spec: LabSpec, model: string, visited: readonly string[]
     ...members.map((member) => `${member.provider}/${member.model}`),
     ...choices.flatMap((choice) => [choice, `rotation/${choice}`]),
   ];
-  const isStandIn = spec.config?.standIns?.some(({ provider }) => provider === kind) === true;
-  return isStandIn || next.some((name) => reachesStandIn(spec, name, [...visited, model]));
+  const isStub = spec.config?.standIns?.some(({ provider }) => provider === kind) === true;
+  return isStub || next.some((name) => reachesStub(spec, name, [...visited, model]));
 }
 
-/** A chat that reaches a stand-in could start a cooldown that the release would not have, and so change the later chats. */
-export function routesWithoutStandIn(folder: string, routes: readonly string[], release: string): readonly string[] {
+/** A chat that reaches a stub could start a cooldown that the release would not have, and so change the later chats. */
+export function routesWithoutStub(folder: string, routes: readonly string[], release: string): readonly string[] {
   try {
     const spec = withProviderTypes(withConfig(labSpec({ nodes: 1, release }), folder), 'real');
-    return routes.filter((model) => !reachesStandIn(spec, model));
+    return routes.filter((model) => !reachesStub(spec, model));
   } catch (error) {
     if (error instanceof LabConfigError) return routes;
     throw error;
@@ -40,13 +40,13 @@ function globalTokenOf(lab: Lab): string {
   return identity === undefined ? 'none' : lab.token(identity.id);
 }
 
-/** Returns what a lab on the files shows. It claims nothing about a chat that can reach a stand-in, so those are left out. */
+/** Returns what a lab on the files shows. It claims nothing about a chat that can reach a stub, so those are left out. */
 export async function outcomesOfLab(folder: string, routes: readonly string[], nodeKind: NodeKindName, release: string): Promise<Outcomes> {
   try {
     const spec = { ...labSpecForOptions({ config: folder, nodes: 1, nodeKind, release }), retryDelays: false };
     await using lab = await startLab({ shape: { spec }, nodeKind, engine: 'native' });
     const outcomes = await sendFirstChats(lab.nodes[0]?.url ?? '', globalTokenOf(lab), routes);
-    return Object.fromEntries(Object.entries(outcomes).filter(([name]) => !reachesStandIn(spec, name.replace(/^\w+ /, ''))));
+    return Object.fromEntries(Object.entries(outcomes).filter(([name]) => !reachesStub(spec, name.replace(/^\w+ /, ''))));
   } catch (error) {
     return error instanceof LabConfigError ? REJECTED : { start: String(error).slice(0, 300) };
   }

@@ -9,7 +9,7 @@ import { fieldsOf } from '../../packages/lab/src/team-files/aisbf-config/loader-
 import { modelsOf } from '../../packages/lab/src/team-files/aisbf-config/release-models.js';
 import { drawFiles, PROVIDER_IDS } from './draw-files.js';
 import { Draw } from './draw-values.js';
-import { outcomesOfLab, routesWithoutStandIn } from './lab-outcomes.js';
+import { outcomesOfLab, routesWithoutStub } from './lab-outcomes.js';
 import { startStrictProvider } from './strict-provider.js';
 import { outcomesOfRelease } from './unchanged-release.js';
 
@@ -54,7 +54,7 @@ async function compare(seed: number, { kinds, release, keep }: Options, urlOf: (
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-files-'));
   try {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(content, null, 1));
-    const routes = routesWithoutStandIn(folder, drawn, release);
+    const routes = routesWithoutStub(folder, drawn, release);
     const google = addressesIn({ 'providers.json': fieldsOf(files['providers.json']) }).find(({ type }) => type === 'google');
     const geminiUrl = urlOf(google?.id ?? 'alpha');
     const expected = await outcomesOfRelease({ release, folder, routes, geminiUrl });

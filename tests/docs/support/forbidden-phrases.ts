@@ -32,6 +32,9 @@ export const FORBIDDEN: readonly ForbiddenPhrase[] = [
   { phrase: /\b(?:gives?|gave|gets?) no answer\b|\bno answer (?:at all|came|comes)\b/i, instead: 'does not respond' },
   { phrase: /\bnobody (?:is|else|listens|reads|owns)\b/i, instead: 'name who: no node, no client' },
   { phrase: /\bspreads? the blame\b|\bpart sick\b|\bsick (?:part|node)s?\b/i, instead: 'a component that is down or fails' },
+  { phrase: /\bwardens?\b/i, instead: 'watchdog' },
+  { phrase: /\bstand-ins? for\b/i, instead: "a lab's stub, a fake, or a substitute image; a stand-in is a member that replaces its route" },
+  { phrase: /\bscheduler's locks?\b|\b(?:takes?|waits? for) (?:any|its) locks?\b/i, instead: "mutex; a lock is AISBF's" },
 ];
 
 /** These words are forbidden only in pages, because the code uses them as names. */

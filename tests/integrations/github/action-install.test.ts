@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type Job, runAction } from './composite-action.js';
 import { startEmptyRegistry } from './registry.js';
 
-/** A fast stand-in for the build of a checkout. It writes a program that prints the registry which npm was configured to use. */
+/** A fast fake of the build of a checkout. It writes a program that prints the registry which npm was configured to use. */
 const BUILD = `
 const fs = require('node:fs');
 const registry = require('node:child_process').execSync('npm config get registry');

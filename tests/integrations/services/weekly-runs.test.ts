@@ -9,7 +9,7 @@ import { aWorkspace } from '../../cli/command-line.js';
 const page = readFileSync(new URL('../../../docs/reference/deploy.md', import.meta.url), 'utf8');
 const [step] = z.tuple([z.object({ run: z.string() })]).parse(parse(/^- name: restore the history[^`]*/m.exec(page)?.[0] ?? ''));
 
-/** A stand-in for `gh`. It lists runs, the newest first, and fails to download an artifact that a run lacks. */
+/** A fake `gh`. It lists runs, the newest first, and fails to download an artifact that a run lacks. */
 const GH = 'gh() { if [ "$2" = list ]; then ls -r runs; else cp -r "runs/$3/$5" "$7"; fi; }';
 
 test.each([

@@ -68,7 +68,7 @@ describe.each(tested.map((kind) => [kindName(kind), kind] as const))('provider t
     },
   );
 
-  // In a lab, a provider that needs a login is a stand-in, so only released nodes show what a missing one does.
+  // In a lab, a provider that needs a login is a stub, so only released nodes show what a missing one does.
   it.each(builds.filter(({ title }) => isReleased || title !== 'no login'))(
     '$type with $title as a spare: its rotation returns $status',
     async ({ id, status }) => {

@@ -1,5 +1,5 @@
 // A team's own check stays in the worker: it may be a closure, and a second copy of its module may have other values.
-// The runner process gets a stand-in whose functions call the worker.
+// The runner process gets a remote check, whose functions call the worker.
 import { pick } from 'es-toolkit';
 import { allChecks } from '../checks/registry.js';
 import { contractOf } from '../contracts/registry.js';
@@ -54,7 +54,7 @@ type CheckCall = { readonly index: number } & (
   | { readonly name: 'next'; readonly judgingNumber: number; readonly observations: readonly Observation[] }
 );
 
-/** Runs in the worker, and returns the function that handles the calls of the stand-ins. */
+/** Runs in the worker, and returns the function that handles the calls of the remote checks. */
 export function serveChecks(checks: readonly Check[]): (call: CheckCall) => unknown {
   const contexts = new Map<number, CheckContext>();
   const judgings: { readonly generator: Judging<TestResult>; readonly observed: Map<string, Observation> }[] = [];

@@ -9,7 +9,7 @@ import { hasPlaceholderKey, hasRejectedKey, meansNoKey, SECRET_FIELD } from '../
 const FAKE_KEY = 'fake-key';
 
 /** The fake node has no client for these types. `openai` fails on the same releases as `anthropic`. */
-const STAND_IN_TYPES = new Map([
+const STUB_TYPES = new Map([
   ['anthropic', 'openai'],
   ...['google', 'runpod', 'claude', 'kiro', 'qwen'].map((type) => [type, 'kilo'] as const),
 ]);
@@ -61,8 +61,8 @@ export function readTeamFiles(folder: string): NodeFiles {
 
 function fakeProvider(provider: ProviderConfig, host: string): ProviderConfig {
   const { id, name, api_key_required } = provider;
-  const standInType = hasRejectedKey(provider) ? undefined : STAND_IN_TYPES.get(provider.type);
-  const type = standInType ?? provider.type;
+  const stubType = hasRejectedKey(provider) ? undefined : STUB_TYPES.get(provider.type);
+  const type = stubType ?? provider.type;
   // Texts and sections such as `kiro_config` hold logins, paths and addresses.
   const limits = pickBy(provider, (value) => typeof value === 'number' || typeof value === 'boolean');
   return {
@@ -73,7 +73,7 @@ function fakeProvider(provider: ProviderConfig, host: string): ProviderConfig {
     type,
     endpoint: `https://${host}${type === 'ollama' || type === 'coderai' ? '' : '/v1'}`,
     api_key_required,
-    api_key: standInType === undefined ? provider.api_key : FAKE_KEY,
+    api_key: stubType === undefined ? provider.api_key : FAKE_KEY,
   };
 }
 

@@ -17,7 +17,7 @@ export function drillCommand({ Command, io, Option }: CommandKit): Command {
     .option('--script <file>', 'rules for what the fake providers return')
     .option('--only <parts>', 'some of provider, provider-429, provider-hang, node, redis, mysql, symptoms', list)
     .option('--tag <tags>', 'only the specs with one of these tags, and all routes', list)
-    .option('--assume <providers>', 'accept the stand-ins for these providers, so that their routes have results', list)
+    .option('--assume <providers>', 'accept the stubs for these providers, so that their routes have results', list)
     .option(
       '--hang <duration>',
       'how long a node may wait for a hanging provider (default: 3s, or a little longer than the time-out of its type)',

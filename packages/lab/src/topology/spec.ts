@@ -48,7 +48,7 @@ export interface SpecProvider {
 }
 
 /** A provider that does not run as itself, or whose state the files do not show. A chat that can reach it measures an assumption. */
-export interface StandIn {
+export interface Stub {
   /** The provider's id in `providers.json`. */
   readonly provider: string;
   /** Its type as written. */
@@ -142,8 +142,8 @@ export interface LabSpec {
     readonly byNode: Readonly<Record<string, TeamFiles>>;
     /** Sentences on where the lab departs from the files. */
     readonly notes: readonly string[];
-    /** It is absent until the kind of node is known. Every started lab has it. */
-    readonly standIns?: readonly StandIn[];
+    /** The stubs, under the key that `lab.json` fixes. It is absent until the kind of node is known. Every started lab has it. */
+    readonly standIns?: readonly Stub[];
   };
   readonly identities: readonly SpecIdentity[];
   /** The identity that holds the staging node's global token. */

@@ -1,5 +1,5 @@
 import { beforeAll, describe, test } from 'vitest';
-import { standInNote } from '../components/providers/provider-types.js';
+import { stubNote } from '../components/providers/provider-types.js';
 import { logInTests } from '../support/log-in-tests.js';
 import type { DrillOptions } from '../uses/drill/plan.js';
 import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../uses/drill/report.js';
@@ -19,8 +19,8 @@ export async function drillTests(options: DrillOptions): Promise<void> {
   // A drill needs the checker, which `testWithLab` does without.
   const [{ planDrill }, { runDrill }] = await Promise.all([import('../uses/drill/plan.js'), import('../uses/drill/run-drill.js')]);
   const plan = await planDrill(options);
-  const accepted = plan.standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider);
-  const assuming = accepted.length === 0 ? '' : `, with stand-ins for ${accepted.join(', ')}`;
+  const accepted = plan.stubs.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider);
+  const assuming = accepted.length === 0 ? '' : `, with stubs for ${accepted.join(', ')}`;
   describe(`drill on ${plan.options.nodeKind === 'real' ? 'released' : 'fake'} nodes${assuming}`, () => {
     let report: DrillReport;
     beforeAll(async () => {
@@ -36,7 +36,7 @@ export async function drillTests(options: DrillOptions): Promise<void> {
           // With Vitest's option `expect.requireAssertions`, a test fails unless it has called `expect`.
           if (cell.status === 'pass') return expect(cell.status).toBe('pass');
           const assumptions = report.standIns.filter(({ provider }) => cell.standIns?.includes(provider));
-          const hint = assumptions.map((standIn) => `${standInNote(standIn)} To accept that, add it to the option assume.`);
+          const hint = assumptions.map((stub) => `${stubNote(stub)} To accept that, add it to the option assume.`);
           if (cell.required) throw new Error([failureText(cell), ...hint].join('\n'));
           skip(`${cell.status === 'fail' ? 'fails' : 'has no result'}, but is not required: ${cell.advice ?? cell.reason}`);
         });

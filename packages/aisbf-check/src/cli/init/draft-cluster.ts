@@ -18,7 +18,7 @@ function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['en
   const lookUp = (realEnv: Io['env'], name: string): string | undefined => {
     // HTTP_PROXY and the like get no placeholder, because an unset one means that there is no proxy.
     if (PROXY_VARIABLES.includes(name)) return realEnv[name];
-    const placeholder = urlPlaceholders.get(name) ?? 'stand-in';
+    const placeholder = urlPlaceholders.get(name) ?? 'placeholder';
     return realEnv[name] || placeholder;
   };
   return new Proxy(env, { get: (real, name) => (typeof name === 'string' ? lookUp(real, name) : undefined) });

@@ -45,14 +45,14 @@ export function lacksUser({ fingerprint, facts }: Sighting, { later }: TwoRuns):
   return later.identities.every((identity) => isGlobal(identity) || later.dashboards?.includes(identity.id));
 }
 
-/** A global token needs no database, so it cannot stand in for a user. */
+/** A global token needs no database, so it cannot replace a user. */
 const successorsOf = (departed: Identity, { later }: TwoRuns): readonly Identity[] =>
   later.identities.filter((identity) => isGlobal(identity) === isGlobal(departed));
 
-/** Returns the passed tests as they count for this finding. The pass of another identity stands in for that of a departed one. */
+/** Returns the passed tests as they count for this finding. The pass of another identity counts as that of a departed one. */
 export function withOtherWitnesses(passed: TestsOnNodes, sighting: Sighting, runs: TwoRuns): TestsOnNodes {
   const departed = departedWitnesses(sighting, runs);
-  const standIns = departed.flatMap((identity) => {
+  const inherited = departed.flatMap((identity) => {
     const successors = successorsOf(identity, runs);
     const ofSuccessors = passed.filter(({ spec }) => successors.some(({ id }) => isCaseOfIdentity(spec, id)));
     return ofSuccessors.map((test) => ({ ...test, spec: withIdentity(test.spec, identity.id) }));
@@ -61,5 +61,5 @@ export function withOtherWitnesses(passed: TestsOnNodes, sighting: Sighting, run
   const needsUser = layerOf(sighting.fingerprint) === 'database' && departed.some((identity) => !isGlobal(identity));
   const hasNoUser = runs.later.identities.every(isGlobal);
   const voidSpecs = needsUser && hasNoUser && hasLostAllWitnesses(sighting, runs) ? sighting.facts.specs : [];
-  return [...passed.filter(({ spec }) => !voidSpecs.includes(spec)), ...standIns];
+  return [...passed.filter(({ spec }) => !voidSpecs.includes(spec)), ...inherited];
 }

@@ -73,9 +73,9 @@ const looksLikeCondition = (key: string): boolean =>
 const anyJsonSchema = z.json();
 export function checkExpression(expression: string, report: (message: string) => void): void {
   // A `{{variable}}` may stand for a name or for an index, so the placeholders `x` and `0` are both tried. One of them must compile.
-  const errors = ['x', '0'].map((standIn) => {
+  const errors = ['x', '0'].map((placeholder) => {
     try {
-      compile(withVariablePlaceholders(expression, standIn));
+      compile(withVariablePlaceholders(expression, placeholder));
       return undefined;
     } catch (error) {
       return messageOf(error);

@@ -25,7 +25,7 @@ export const soleVariableIn = (text: string): string | undefined => ONLY_VARIABL
 export const escapeVariables = (text: string): string => text.replace(VARIABLE, (written) => `{{lbraces}}${written.slice(2)}`);
 
 /** Replaces every variable with a placeholder, so that the syntax around the variables can be checked before the run. */
-export const withVariablePlaceholders = (text: string, standIn = 'x'): string => text.replace(VARIABLE, standIn);
+export const withVariablePlaceholders = (text: string, placeholder = 'x'): string => text.replace(VARIABLE, placeholder);
 
 /** Fills in the bound variables, and leaves all others as they are. */
 export const fillText = (text: string, bindings: Bindings): string =>

@@ -85,7 +85,7 @@ function serve(client: Socket, database: Endpoint, hasServers: boolean): void {
  * @param socketPath the Unix socket to listen on
  * @param hasServers if false, logins succeed but statements fail at once, as they do when no server is online
  */
-export async function startProxysqlStandIn(socketPath: string, database: Endpoint, { hasServers = true } = {}): Promise<Disposable> {
+export async function startFakeProxysql(socketPath: string, database: Endpoint, { hasServers = true } = {}): Promise<Disposable> {
   const clients = new Set<Socket>();
   const listener = createServer((client) => {
     clients.add(client.on('close', () => clients.delete(client)));

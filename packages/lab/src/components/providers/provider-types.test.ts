@@ -45,12 +45,12 @@ test.each([
   [coderai({ registration_token: 'token' }), 'real', 'kilo', 'worker'],
   [coderai({ transport: 'websocket' }), 'real', 'kilo', 'WebSocket'],
   [{ type: 'coderai', endpoint: 'ws://a.internal' }, 'real', 'kilo', 'WebSocket'],
-])('%j is a stand-in on %s nodes, also after a second pass', (fields, kind, type, assumed) => {
+])('%j is a stub on %s nodes, also after a second pass', (fields, kind, type, assumed) => {
   const spec = typed(fields, kind);
   expect(spec.config).toMatchObject({
     standIns: [{ provider: 'a', type: fields.type, assumed: expect.stringContaining(assumed) }],
     shared: { providers: { a: { type, api_key: expect.stringMatching(/./), endpoint: expect.stringMatching(/^http:/) } } },
-    notes: [expect.stringContaining(`Provider a (${fields.type}) is a stand-in`)],
+    notes: [expect.stringContaining(`Provider a (${fields.type}) is a stub`)],
   });
   expect(withProviderTypes(spec, kind === 'real' ? 'real' : 'fake')).toEqual(spec);
 });
@@ -58,11 +58,11 @@ test.each([
 test.each([
   ['0.99.87', 'fails every chat of each rotation'],
   ['0.100.0', 'each rotation skips it'],
-])('the note of a stand-in says what a missing login does on %s', (release, effect) => {
+])('the note of a stub says what a missing login does on %s', (release, effect) => {
   expect(typed({ type: 'kiro' }, 'real', { release }).config?.notes).toEqual([expect.stringContaining(effect)]);
 });
 
-test('anthropic is a stand-in where a node would get as far as its fixed address', () => {
+test('anthropic is a stub where a node would get as far as its fixed address', () => {
   expect(typed({ type: 'anthropic' }, 'fake', { contract: 'playbook' }).config?.standIns).toHaveLength(1);
 });
 

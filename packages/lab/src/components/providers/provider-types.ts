@@ -1,4 +1,4 @@
-/** Decides how each provider type runs in a lab: as itself, or as a stand-in whose results say nothing about the team's cluster. */
+/** Decides how each provider type runs in a lab: as itself, or as a stub whose results say nothing about the team's cluster. */
 import { isPlainObject, mapValues, pick, uniq, uniqBy } from 'es-toolkit';
 import {
   fallsBackToLogin,
@@ -13,7 +13,7 @@ import {
 import { LAB_PROVIDER_KEY } from '../../generated-files/build-setup.js';
 import type { ProviderJson, TeamFiles } from '../../generated-files/node-files.js';
 import type { NodeKindName } from '../../model/lab-options.js';
-import type { LabSpec, SpecProvider, StandIn } from '../../topology/spec.js';
+import type { LabSpec, SpecProvider, Stub } from '../../topology/spec.js';
 
 /** AISBF ignores the endpoint of the type `google`. Google's library reads one address for all such providers from the environment. */
 export const GEMINI_HOST = 'gemini.google.internal';
@@ -31,7 +31,7 @@ interface Nodes {
   readonly skipsUnusable: boolean;
 }
 
-interface Replacement extends Pick<StandIn, 'assumed' | 'otherwise'> {
+interface Replacement extends Pick<Stub, 'assumed' | 'otherwise'> {
   /** The type that runs in the lab. */
   readonly runsAs: string;
   /** Whether a key takes the place of a login or a worker. */
@@ -113,8 +113,8 @@ function withTimeout(provider: SpecProvider, running: ProviderJson | undefined):
   return seconds > 0 && seconds < 300 ? { ...provider, timeoutSeconds: seconds } : provider;
 }
 
-export const standInNote = ({ provider, type, assumed, otherwise }: StandIn): string =>
-  `Provider ${provider} (${type}) is a stand-in. The lab assumes that ${assumed}. Otherwise, ${otherwise}.`;
+export const stubNote = ({ provider, type, assumed, otherwise }: Stub): string =>
+  `Provider ${provider} (${type}) is a stub. The lab assumes that ${assumed}. Otherwise, ${otherwise}.`;
 
 function failureNotes(providers: readonly (readonly [string, ProviderJson])[], release: string, nodes: Nodes): readonly string[] {
   const note = (text: string, matches: (provider: ProviderJson) => boolean): readonly string[] => {
@@ -134,20 +134,20 @@ export function withProviderTypes(spec: LabSpec, kind: NodeKindName): LabSpec {
   const quirks = contract === 'playbook' ? [] : (releaseLike(release, RELEASES)?.quirks ?? []);
   const nodes = { kind, hasNameError: quirks.includes('openai-type-fails'), skipsUnusable: quirks.includes('unusable-member-skipped') };
   const written = [config.shared, ...Object.values(config.byNode)].flatMap((files) => Object.entries(files.providers));
-  const found = written.flatMap(([id, provider]): readonly StandIn[] => {
+  const found = written.flatMap(([id, provider]): readonly Stub[] => {
     const replacement = replacementFor(provider, nodes);
     return replacement === undefined ? [] : [{ provider: id, type: provider.type, ...pick(replacement, ['assumed', 'otherwise']) }];
   });
-  const standIns = uniqBy([...(config.standIns ?? []), ...found], ({ provider }) => provider);
+  const stubs = uniqBy([...(config.standIns ?? []), ...found], ({ provider }) => provider);
   const runnable = (files: TeamFiles): TeamFiles => ({
     ...files,
     providers: mapValues(files.providers, (provider) => runnableProvider(provider, nodes)),
   });
   const shared = runnable(config.shared);
-  const notes = uniq([...config.notes, ...standIns.map(standInNote), ...failureNotes(written, release, nodes)]);
+  const notes = uniq([...config.notes, ...stubs.map(stubNote), ...failureNotes(written, release, nodes)]);
   return {
     ...spec,
     providers: spec.providers.map((provider) => withTimeout(provider, shared.providers[provider.id])),
-    config: { ...config, shared, byNode: mapValues(config.byNode, runnable), standIns, notes },
+    config: { ...config, shared, byNode: mapValues(config.byNode, runnable), standIns: stubs, notes },
   };
 }

@@ -7,7 +7,7 @@ import type { LabSpec } from '../../topology/spec.js';
 import { hasChat, modelsKeyOf, modelsOf, type Spec } from './drill-specs.js';
 import { membersOf, upstreamsOf } from './reach.js';
 import { routeName, specOfRoute } from './route-specs.js';
-import { standInsReachedBy } from './stubs.js';
+import { stubsReachedBy } from './stubs.js';
 
 /** A row of a drill's table: a route, or a spec (a test that the user wrote). A route is run as a generated spec with one chat. */
 export interface PlannedRow {
@@ -22,7 +22,7 @@ export interface PlannedRow {
   /** The lab's fake provider servers that the row can reach. */
   readonly upstreams: readonly string[];
   /** The providers in its reach that the lab cannot run as configured, except those that the user has accepted (`assume`). */
-  readonly standIns: readonly string[];
+  readonly stubs: readonly string[];
   /** The name of the first drilled row that calls the same models. The table indents this row below that one. */
   readonly sameRouteAs: string | undefined;
 }
@@ -55,7 +55,7 @@ export function planRows(
       ...row,
       isDrilled: isWorthDrilling(row.spec, userFile),
       upstreams: upstreamsOf(members),
-      standIns: row.isInLab ? difference(standInsReachedBy(row.spec, lab, nodes), assume) : [],
+      stubs: row.isInLab ? difference(stubsReachedBy(row.spec, lab, nodes), assume) : [],
       sameRouteAs: undefined,
     };
   });

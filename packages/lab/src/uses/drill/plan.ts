@@ -18,8 +18,8 @@ import type { LabSpec } from '../../topology/spec.js';
 import type { Spec } from './drill-specs.js';
 import { OUTAGE_KINDS, planOutages } from './plan-outages.js';
 import { type PlannedRow, planRows } from './plan-rows.js';
-import type { Outage, ReportedStandIn } from './report.js';
-import { standInsOf } from './stubs.js';
+import type { Outage, ReportedStub } from './report.js';
+import { stubsOf } from './stubs.js';
 
 // A drill rehearses outages in a lab, which is a local cluster that runs on a team's own AISBF configuration files. Its result is a table
 // with a row for each route or spec (a test that the user wrote), and a column for each outage.
@@ -32,7 +32,7 @@ export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | '
   readonly only?: readonly string[];
   /** Runs only the specs with one of these tags, and all routes. */
   readonly tags?: readonly string[];
-  /** Accepts the stand-ins for these providers, so that the chats which could reach them have results. */
+  /** Accepts the stubs for these providers, so that the chats which could reach them have results. */
   readonly assume?: readonly string[];
   /** How long a node may wait for a hanging provider, unless that provider's type has a longer time-out. The default is 3 s. */
   readonly hangMs?: number;
@@ -51,8 +51,8 @@ export interface DrillPlan {
   readonly nodes: readonly string[];
   /** Maps each node to the one of `nodes` that has the same files. */
   readonly sameFilesAs: Readonly<Record<string, string>>;
-  /** The providers that the lab cannot run as configured, such as one that needs a login. It replaces each with a stand-in. */
-  readonly standIns: readonly ReportedStandIn[];
+  /** The providers that the lab cannot run as configured, such as one that needs a login. It replaces each with a stub. */
+  readonly stubs: readonly ReportedStub[];
   readonly rows: readonly PlannedRow[];
   readonly outages: readonly Outage[];
   /** True if the drill also injects the four failures of AISBF's debugging guide, to see which specs notice them. */
@@ -84,7 +84,7 @@ export async function planDrill(given: DrillOptions): Promise<DrillPlan> {
   const baseOptions = userLab?.options ?? options;
   const fullLab = labSpecForOptions({ ...baseOptions, ...pick(options, ['nodeKind', 'python']) });
   const lab = withoutClientRateLimit(fullLab);
-  const standIns = standInsOf(lab, options.assume ?? []);
+  const stubs = stubsOf(lab, options.assume ?? []);
   const sameFilesAs = firstNodeWithSameFiles(lab);
   const nodes = lab.nodes.map(({ id }) => id).filter((id) => sameFilesAs[id] === id);
 
@@ -103,7 +103,7 @@ export async function planDrill(given: DrillOptions): Promise<DrillPlan> {
     script: [...(options.script ?? []), ...(userLab?.options.script ?? [])],
   };
   const notes = [...(lab.config?.notes ?? []), ...(userLab?.notes ?? []), ...notesOnExcludedOutages(drilledSpecs, only)];
-  return { options, labOptions, lab, userFile, nodes, sameFilesAs, standIns, rows, outages, hasSymptoms: only.includes('symptoms'), notes };
+  return { options, labOptions, lab, userFile, nodes, sameFilesAs, stubs, rows, outages, hasSymptoms: only.includes('symptoms'), notes };
 }
 
 function assertKnownParts(parts: readonly string[]): void {

@@ -1,6 +1,6 @@
 import { markdownText, terminalText } from 'aisbf-check/commands';
 import { newJUnit, plainTable } from 'aisbf-check/runs';
-import { standInNote } from '../../components/providers/provider-types.js';
+import { stubNote } from '../../components/providers/provider-types.js';
 import { type DrillReport, failureText, testsOf } from './report.js';
 import {
   commandLines,
@@ -10,7 +10,7 @@ import {
   otherNotes,
   type Problem,
   problemsOf,
-  standInSentences,
+  stubSentences,
   symptomSentences,
   verdictSentence,
 } from './sentences.js';
@@ -43,7 +43,7 @@ export function renderText(report: DrillReport, { showsSymptoms = false } = {}):
   return terminalText(
     paragraphs([
       titled(REQUIRED_TITLE, problemLines(problemsOf(report, { required: true }), MAX_COMMANDS)),
-      standInSentences(report),
+      stubSentences(report),
       [...report.unknownNames, ...report.rows.flatMap(otherModeNotes)],
       lines.length === 0 ? [] : [plainTable(columns, lines)],
       sharedOutageLines(report),
@@ -66,7 +66,7 @@ export function renderMarkdown(report: DrillReport): string {
     ['## Drill'],
     [markdownText(verdictSentence(report))],
     titled(`${REQUIRED_TITLE}\n`, problems(true)),
-    list([...standInSentences(report), ...report.unknownNames, ...report.rows.flatMap(otherModeNotes)]),
+    list([...stubSentences(report), ...report.unknownNames, ...report.rows.flatMap(otherModeNotes)]),
     lines.length === 0 ? [] : [tableRow(['', ...columns]), `|${'---|'.repeat(columns.length + 1)}`, ...lines.map(tableRow)],
     list(sharedOutageLines(report)),
     titled(`${UNREQUIRED_TITLE}\n`, problems(false)),
@@ -82,7 +82,7 @@ export function renderJUnit(report: DrillReport): string {
   const builder = newJUnit();
   for (const row of report.rows) {
     const suite = builder.testSuite().name(row.label).property('lab', labSentence(report));
-    for (const standIn of report.standIns) suite.property(standIn.isAccepted ? 'assumed' : 'stand-in', standInNote(standIn));
+    for (const stub of report.standIns) suite.property(stub.isAccepted ? 'assumed' : 'stand-in', stubNote(stub));
     for (const test of testsOf(row)) {
       const testCase = suite.testCase().className(row.label).name(test.outage);
       if (test.measuredWith !== undefined) testCase.skipped().standardOutput(test.reason);

@@ -1,6 +1,6 @@
 import type { Route } from 'aisbf-check/runs';
 import type { EngineName, NodeKindName } from '../../model/lab-options.js';
-import type { StandIn } from '../../topology/spec.js';
+import type { Stub } from '../../topology/spec.js';
 
 // The report of a drill is a table. It has a row for each spec or route, and a column for each outage.
 // A cell holds the outcome of sending that spec or route during that outage.
@@ -48,7 +48,7 @@ export interface Outcome {
   /** The node behind the balancer, if the nodes have different files. */
   readonly node?: string;
   readonly chat?: SentChat;
-  /** Set if there is no result because the chat could reach these stand-ins, which replace providers that a lab cannot simulate. */
+  /** Set if there is no result because the chat could reach these stubs, which replace providers that a lab cannot simulate. */
   readonly standIns?: readonly string[];
 }
 
@@ -92,7 +92,7 @@ export interface SymptomResult {
   readonly notTried?: string;
 }
 
-export interface ReportedStandIn extends StandIn {
+export interface ReportedStub extends Stub {
   /** Whether `--assume` names it. The chats that could reach it then have results. */
   readonly isAccepted: boolean;
 }
@@ -108,7 +108,7 @@ export interface DrillReport {
     readonly balancer: 'lab';
   };
   readonly notes: readonly string[];
-  readonly standIns: readonly ReportedStandIn[];
+  readonly standIns: readonly ReportedStub[];
   /** A sentence for each name in the drilled routes that the files do not define. */
   readonly unknownNames: readonly string[];
   readonly outages: readonly Outage[];

@@ -28,7 +28,7 @@ const NOT_IN_LAB: Outcome = {
 
 function stepsOf(plan: DrillPlan): readonly Step[] {
   const { rows, outages, nodes, hasSymptoms } = plan;
-  const drilled = rows.filter(({ isDrilled, standIns }) => isDrilled && standIns.length === 0);
+  const drilled = rows.filter(({ isDrilled, stubs }) => isDrilled && stubs.length === 0);
   const stepOf = ({ kind, target }: Outage): Step =>
     kind === 'node' || kind === 'mysql' || kind === 'redis'
       ? { kind, specs: drilled.length }
@@ -41,8 +41,8 @@ function stepsOf(plan: DrillPlan): readonly Step[] {
   ];
 }
 
-function healthyOf({ spec, standIns }: PlannedRow, outcome = NOT_IN_LAB): Outcome {
-  return standIns.length === 0 || endedBeforeProviders(spec, outcome) ? outcome : notMeasured(standIns);
+function healthyOf({ spec, stubs }: PlannedRow, outcome = NOT_IN_LAB): Outcome {
+  return stubs.length === 0 || endedBeforeProviders(spec, outcome) ? outcome : notMeasured(stubs);
 }
 
 function cellOf(plan: DrillPlan, { spec }: PlannedRow, outage: Outage, outcome: Outcome): DrillCell {
@@ -105,7 +105,7 @@ export async function runDrill(plan: DrillPlan): Promise<DrillReport> {
     exitCode: exitCodeOf(rows),
     lab: { nodeKind: lab.nodeKind, release: lab.spec.release, engine: lab.engine, nodes: lab.nodes.length, balancer: 'lab' },
     notes: [...plan.notes, ...rows.flatMap(otherModeNotes)],
-    standIns: plan.standIns,
+    standIns: plan.stubs,
     unknownNames: unknownNameSentences(
       plan.lab,
       plan.nodes,

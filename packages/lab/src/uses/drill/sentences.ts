@@ -1,6 +1,6 @@
 import { durationText, plural } from 'aisbf-check/commands';
 import { difference, groupBy, uniq } from 'es-toolkit';
-import { standInNote } from '../../components/providers/provider-types.js';
+import { stubNote } from '../../components/providers/provider-types.js';
 import { type DrillCell, type DrillReport, type DrillRow, NO_OUTAGE, testsOf } from './report.js';
 import { quote } from './show-command.js';
 import { isOwnResult, measuredRows, shortList } from './table.js';
@@ -27,7 +27,7 @@ function headingOf(tests: readonly Test[]): string {
   return `${tests.some(({ cell }) => cell.status === 'fail') ? '✗' : '?'} ${shortList(places)}`;
 }
 
-/** Groups the tests that do not pass by their cause, failures first. Those that could reach a stand-in are left to {@link standInSentences}. */
+/** Groups the tests that do not pass by their cause, failures first. Those that could reach a stub are left to {@link stubSentences}. */
 export function problemsOf(report: DrillReport, { required }: { readonly required: boolean }): readonly Problem[] {
   const tests = report.rows
     .flatMap((row) => testsOf(row).map((cell): Test => ({ row, cell })))
@@ -40,14 +40,14 @@ export function problemsOf(report: DrillReport, { required }: { readonly require
   );
 }
 
-/** Says for each stand-in which rows have no result, or that the user has accepted it. */
-export function standInSentences({ standIns, rows }: DrillReport): readonly string[] {
-  return standIns.flatMap((standIn) => {
-    const { provider, isAccepted } = standIn;
-    if (isAccepted) return [`These results depend on --assume ${quote(provider)}. ${standInNote(standIn)}`];
+/** Says for each stub which rows have no result, or that the user has accepted it. */
+export function stubSentences({ standIns: stubs, rows }: DrillReport): readonly string[] {
+  return stubs.flatMap((stub) => {
+    const { provider, isAccepted } = stub;
+    if (isAccepted) return [`These results depend on --assume ${quote(provider)}. ${stubNote(stub)}`];
     const labels = rows.filter(({ healthy }) => healthy.standIns?.includes(provider)).map(({ label }) => label);
     if (labels.length === 0) return [];
-    return [`? No result for ${shortList(labels)}. ${standInNote(standIn)} To accept that, add --assume ${quote(provider)}.`];
+    return [`? No result for ${shortList(labels)}. ${stubNote(stub)} To accept that, add --assume ${quote(provider)}.`];
   });
 }
 
@@ -60,11 +60,9 @@ export function otherModeNotes({ label, otherMode }: DrillRow): readonly string[
 }
 
 /** Returns the notes that the report does not show in a more prominent place. */
-export function otherNotes({ notes, standIns, rows }: DrillReport): readonly string[] {
-  const said = standIns.filter(
-    ({ provider, isAccepted }) => isAccepted || rows.some(({ healthy }) => healthy.standIns?.includes(provider)),
-  );
-  return difference(notes, [...said.map(standInNote), ...rows.flatMap(otherModeNotes)]);
+export function otherNotes({ notes, standIns: stubs, rows }: DrillReport): readonly string[] {
+  const said = stubs.filter(({ provider, isAccepted }) => isAccepted || rows.some(({ healthy }) => healthy.standIns?.includes(provider)));
+  return difference(notes, [...said.map(stubNote), ...rows.flatMap(otherModeNotes)]);
 }
 
 /** Says what the table leaves out, and what its ticks do not show. */
@@ -115,7 +113,7 @@ export function commandLines({ rows }: DrillReport): readonly string[] {
 }
 
 /** A verdict other than PASS counts only what has caused it. */
-export function verdictSentence({ rows, exitCode, standIns }: DrillReport): string {
+export function verdictSentence({ rows, exitCode, standIns: stubs }: DrillReport): string {
   const required = rows.flatMap(testsOf).filter((test) => test.required);
   const { true: healthy = [], false: inOutages = [] } = groupBy(required, ({ outage }) => String(outage === NO_OUTAGE));
   const outageTests = plural(inOutages.length, 'required outage test');
@@ -132,8 +130,8 @@ export function verdictSentence({ rows, exitCode, standIns }: DrillReport): stri
   const parts = exitCode === 0 ? counted('pass', 'passed') : [...counted('fail', 'failed'), ...counted('unknown', 'had no result')];
   const unrequired =
     exitCode === 0 && inOutages.length === 0 ? ['nothing has to survive an outage (add survives: [provider] to a route)'] : [];
-  const accepted = uniq(standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider));
-  const assuming = accepted.length === 0 ? '' : ` Stand-ins were assumed for ${accepted.join(', ')}.`;
+  const accepted = uniq(stubs.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider));
+  const assuming = accepted.length === 0 ? '' : ` Stubs were assumed for ${accepted.join(', ')}.`;
   return `${['PASS', 'FAIL', 'INCONCLUSIVE'][exitCode]}  ${[...parts, ...unrequired].join('; ')}.${assuming}`;
 }
 

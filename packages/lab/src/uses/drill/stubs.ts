@@ -1,15 +1,15 @@
-/** A chat that can reach a stand-in measures the lab's assumption instead of the team's files, so it has no result. */
+/** A chat that can reach a stub measures the lab's assumption instead of the team's files, so it has no result. */
 import { chooseById } from '../../support/choose-by-id.js';
 import type { LabSpec } from '../../topology/spec.js';
 import type { Spec } from './drill-specs.js';
 import { membersOf } from './reach.js';
-import type { Outcome, ReportedStandIn } from './report.js';
+import type { Outcome, ReportedStub } from './report.js';
 
 /** @throws LabUsageError if `assumed` names a provider that the files lack */
-export function standInsOf(lab: LabSpec, assumed: readonly string[]): readonly ReportedStandIn[] {
+export function stubsOf(lab: LabSpec, assumed: readonly string[]): readonly ReportedStub[] {
   // A provider that runs as itself may be named too, so that one command serves both kinds of node.
   for (const id of assumed) chooseById('provider', id, lab.providers);
-  return (lab.config?.standIns ?? []).map((standIn) => ({ ...standIn, isAccepted: assumed.includes(standIn.provider) }));
+  return (lab.config?.standIns ?? []).map((stub) => ({ ...stub, isAccepted: assumed.includes(stub.provider) }));
 }
 
 /** Whether a step may call a provider in a way that its model does not show. */
@@ -21,8 +21,8 @@ function mayCallUnnamed({ action }: Spec['steps'][number], provider: string): bo
   return hasVariableModel || path.split('/').some((segment) => [provider, encodeURIComponent(provider)].includes(segment));
 }
 
-/** Returns the ids of the stand-ins that a spec may reach on any node: as a member at any depth, or as a selection model. */
-export function standInsReachedBy(spec: Spec, lab: LabSpec, nodes: readonly string[]): readonly string[] {
+/** Returns the ids of the stubs that a spec may reach on any node: as a member at any depth, or as a selection model. */
+export function stubsReachedBy(spec: Spec, lab: LabSpec, nodes: readonly string[]): readonly string[] {
   const providers = nodes.flatMap((node) => membersOf(lab, node, spec)).map(({ provider }) => provider);
   return (lab.config?.standIns ?? [])
     .map(({ provider }) => provider)
@@ -35,7 +35,7 @@ export function endedBeforeProviders({ steps }: Spec, { status, httpStatus }: Ou
   return wasRefused || (steps.length === 1 && (httpStatus === 401 || httpStatus === 403));
 }
 
-export function notMeasured(standIns: readonly string[]): Outcome {
-  const names = `${standIns.length === 1 ? 'the stand-in' : 'the stand-ins'} for ${standIns.join(', ')}`;
-  return { status: 'unknown', reason: `its chat could reach ${names}`, standIns };
+export function notMeasured(stubs: readonly string[]): Outcome {
+  const names = `${stubs.length === 1 ? 'the stub' : 'the stubs'} for ${stubs.join(', ')}`;
+  return { status: 'unknown', reason: `its chat could reach ${names}`, standIns: stubs };
 }

@@ -81,7 +81,7 @@ export function providerTable(report: DrillReport): Table {
     if (cells.length === 0) return [];
     if (healthy.status === 'pass') return linesOf(report, row);
     if (healthy.standIns === undefined || sameRouteAs !== undefined) return [];
-    return [[label, `stand-in ${shortList(healthy.standIns)}`, ...words.map(() => '?')]];
+    return [[label, `stub ${shortList(healthy.standIns)}`, ...words.map(() => '?')]];
   });
   return { columns: ['provider', ...words], lines: words.length === 0 ? [] : lines };
 }

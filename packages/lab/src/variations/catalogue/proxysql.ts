@@ -2,22 +2,22 @@ import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
 import { withoutMsw } from 'fake-aisbf/net';
 import { createConnection } from 'mysql2/promise';
-import { startProxysqlStandIn } from '../../components/net/fake-proxysql.js';
+import { startFakeProxysql } from '../../components/net/fake-proxysql.js';
 import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 
 /**
  * After a `SET` that ProxySQL does not track, ProxySQL locks the connection to its current group of servers. Queries that are routed to
- * another group then fail. The lab imitates only this behaviour, with a stand-in on a Unix socket.
+ * another group then fail. The lab imitates only this behaviour, with a fake on a Unix socket.
  */
 export const proxysql: Variation = {
   id: 'proxysql-read-write-split',
-  title: 'the accounts of the cluster file reach the database through a stand-in for ProxySQL, with a rule that sends `SELECT` to readers',
+  title: 'the accounts of the cluster file reach the database through a fake ProxySQL, with a rule that sends `SELECT` to readers',
   source: 'https://proxysql.com/documentation/error-codes',
   async apply(context) {
     const labFolder = context.lab.internals.watchdog.dir;
     const socket = join(labFolder, 'proxysql.sock');
-    const proxy = await startProxysqlStandIn(socket, context.lab.mysql.endpoint);
+    const proxy = await startFakeProxysql(socket, context.lab.mysql.endpoint);
     context.onRevert(() => proxy[Symbol.dispose]());
     editClusterFile(context, (document) => ({
       ...document,

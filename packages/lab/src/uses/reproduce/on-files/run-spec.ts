@@ -2,7 +2,7 @@ import { allChecks, escapeControls } from 'aisbf-check/runs';
 import { groupBy, uniq, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { runChecksOnLab } from '../../../api/diagnose/diagnose-lab.js';
-import { standInNote } from '../../../components/providers/provider-types.js';
+import { stubNote } from '../../../components/providers/provider-types.js';
 import type { AnsweredCall } from '../../../components/replay/replayer.js';
 import { clearResponseCaches } from '../../../faults/helpers/delete-redis-keys.js';
 import { takeProviderCalls } from '../../../faults/replay-fault.js';
@@ -94,13 +94,13 @@ export async function runSpec(lab: Lab, name: string): Promise<SpecResult> {
   const { tests, failed, calls, missed } = await runOnEachMember(lab, name);
   if (tests.length === 0) return { status: 'failed', report: nothingRan(name) };
   const failures = linesOf(failed);
-  const standIns = (lab.spec.config?.standIns ?? []).filter(({ provider }) => calls.some((call) => call.provider === provider));
+  const stubs = (lab.spec.config?.standIns ?? []).filter(({ provider }) => calls.some((call) => call.provider === provider));
   const untested = uniq(missed.map(({ provider, model }) => `"${provider}/${model}", because the nodes never gave it a turn`));
   const lines = [
     ...(failures.length === 0 ? [`Spec "${name}" passes in the lab`] : failures.map((failure) => `Spec "${name}" fails ${failure}`)),
     ...callRows(calls),
     ...rows('untested', untested),
-    ...rows('note', [...standIns.map(standInNote), ...ignoredSettingLines(lab.spec, lab.nodeKind)]),
+    ...rows('note', [...stubs.map(stubNote), ...ignoredSettingLines(lab.spec, lab.nodeKind)]),
   ];
   return { status: failures.length === 0 ? 'passed' : 'failed', report: `${lines.map(escapeControls).join('\n')}\n` };
 }
