@@ -1,7 +1,7 @@
 /** `aisbf-check/lab/faults`. Built-in faults import nothing else of the lab, so that users can copy them. */
 
 export { holdPort, type PortHold } from 'fake-aisbf/net';
-export { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
+export { DEFAULT_RELEASE, releaseBefore, releasesWith } from 'fake-aisbf/releases';
 export { type Behaviour, DENIED_MODEL, REVOKED_API_KEY } from 'fake-aisbf/upstreams';
 export { startConcurrencyLimitProxy } from '../components/net/busy-front.js';
 export { urlCachingMiddleware } from '../components/net/caching-hop.js';

@@ -1,3 +1,4 @@
+import { FIRST_LOCKING_RELEASE } from '../../contracts/supported-releases.js';
 import { plural } from '../../model/plural.js';
 import type { BalancerResponse, DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import type { UpstreamProposal } from './propose-upstream.js';
@@ -17,7 +18,7 @@ export const NO_GLOBAL_TOKEN = 'The file has no global token, so a run cannot li
 
 export const READ_ROTATIONS = 'readRotations: true';
 
-export const WHY_READ_ROTATIONS = `From AISBF 0.100.0 on, a gate calls a global route only if it can read which members are disabled.
+export const WHY_READ_ROTATIONS = `From AISBF ${FIRST_LOCKING_RELEASE} on, a gate calls a global route only if it can read which members are disabled.
 Over plain HTTP it needs your permission, because an entry of a rotations.json that was written by hand can hold an API key.`;
 
 export const UNCOMMENT_READ_ROTATIONS = `${WHY_READ_ROTATIONS.replace('\n', ' ')} To give it, uncomment the line "${READ_ROTATIONS}".`;

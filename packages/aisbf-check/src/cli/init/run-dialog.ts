@@ -1,3 +1,4 @@
+import { FIRST_LOCKING_RELEASE } from '../../contracts/supported-releases.js';
 import { DEFAULT_CHATS_PER_MINUTE } from '../../cluster-file/chats-per-minute.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { plural } from '../../model/plural.js';
@@ -68,7 +69,7 @@ async function askForGlobalToken(
     if (name === undefined) {
       if (
         await dialog.confirm(
-          'Continue without a global token? A run can then start a cooldown, and on AISBF 0.100.0 it calls no global route.',
+          `Continue without a global token? A run can then start a cooldown, and on AISBF ${FIRST_LOCKING_RELEASE} it calls no global route.`,
           false,
         )
       )

@@ -7,6 +7,7 @@ import {
   need,
   needs,
   providerOf,
+  releasesWith,
   sendUniqueChat,
   splitNodeProviderTarget,
   summarizeReply,
@@ -16,9 +17,11 @@ import {
 
 const ROTATION = 'lab-denied';
 
+const [FIRST_LOCKING_RELEASE] = releasesWith('denial-locks-provider');
+
 const nodesCanLock = need((labSpec) => hasQuirk(labSpec, 'denial-locks-provider'), {
-  why: 'nodes before AISBF 0.100.0 lock no provider',
-  advice: 'use the release 0.100.0',
+  why: `nodes before AISBF ${FIRST_LOCKING_RELEASE} lock no provider`,
+  advice: `use the release ${FIRST_LOCKING_RELEASE}`,
 });
 
 /**
