@@ -169,9 +169,9 @@ describe('over plain HTTP', () => {
     const lacks = (change: string) => ({ state: 'problem', detail: expect.stringContaining(change) });
     expect(await doctorLine({})).toMatchObject(lacks('set readRotations: true'));
     expect(await doctorLine({ identities: IDENTITIES.slice(1), readRotations: true })).toMatchObject(lacks('add a global token'));
-    expect(
-      await doctorLine({ identities: [], authentication: false, readRotations: true, specs: [spec('hidden', 'hi', { as: 'nobody' })] }),
-    ).toMatchObject(lacks('mcp.autoselect_tokens'));
+    const withoutAuthentication = { identities: [], authentication: false, specs: [spec('hidden', 'hi', { as: 'nobody' })] };
+    expect(await doctorLine({ ...withoutAuthentication, readRotations: true })).toMatchObject(lacks('mcp.autoselect_tokens'));
+    expect(await doctorLine(withoutAuthentication)).toMatchObject(lacks('as a global token, and set readRotations: true'));
     expect(await doctorLine({ readRotations: true })).toMatchObject({ state: 'ok' });
   });
 

@@ -35,3 +35,6 @@ export class Secret {
     return this.toString();
   }
 }
+
+/** The token for a global identity that has none. That is valid only if authentication is off, and the nodes then ignore the token. */
+export const PLACEHOLDER_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
