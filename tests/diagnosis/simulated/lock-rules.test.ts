@@ -166,6 +166,14 @@ describe('one lock ends it', () => {
     expect(gates.map(({ exitCode, locks }) => [exitCode > 0, Object.values(locks)])).toEqual(gates.map(() => [true, [['oak']]]));
   });
 
+  test('the first choice of another option with the same spare is no suspect', async () => {
+    const rotations = { shop: CLUSTER.rotations.shop, other: { 'ash/tiny': 10, 'elm/medium': 5 } };
+    const keys = { rotations, autoselects: { pick: ['shop', 'other'] }, specs: specsOn(PICK, 1) };
+    expect((await resultOf({ ...keys, behaviours: [denies('oak', ON_SPECS)] })).said).toEqual([expect.stringMatching(/^error .*oak$/)]);
+    // Without a finding against that other first choice, the failover is still reported.
+    expect((await resultOf({ ...keys, behaviours: [denies('oak', { gives: 400, ...ON_SPECS })] })).said).toContain('warning oak');
+  });
+
   test('the report admits a lock of its own', async () => {
     expect(textOf(await gate({ ...KEYLESS, behaviours: [denies('oak', ON_SPECS)] }))).toContain('this run may have locked oak on n');
   });
@@ -223,6 +231,8 @@ describe('a direct chat shows the denial of a provider that needs a key, without
     ['every chat of a stream', { behaviours: REJECTED_KEY, specs: named(SHOP, {}, { stream: true }) }, { ...WARNED, exitCode: 2 }],
     ['every chat, beside a wrong spare', { behaviours: [...REJECTED_KEY, { member: 'elm', gives: 'wrong' }] }, { exitCode: 1 }],
     ['every chat, without a spare', { behaviours: [denies('ash', { gives: 401 })], specs: named(ALONE) }, { ...RED, said: ['error ash'] }],
+    ['every chat with 403, without a spare', { behaviours: [denies('ash')], specs: named(ALONE) }, { ...RED, said: ['error ash'] }],
+    ['specs, beside a spare whose key is rejected', { behaviours: [...DENIED_SPECS, denies('elm', { gives: 401 })] }, { exitCode: 1 }],
     [
       'every chat of routes without a spare',
       { behaviours: [denies('ash', { gives: 401 })], specs: [], file: routesOn(ALONE) },

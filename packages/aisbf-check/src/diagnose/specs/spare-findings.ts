@@ -1,4 +1,5 @@
-import { uniq } from 'es-toolkit';
+import { intersectionBy, uniq } from 'es-toolkit';
+import { membersBefore } from '../../contracts/route.js';
 import { failoversOnlyOn, passesOver } from '../../engine/chat/service.js';
 import { isFailedCase, mapByKnownKey } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -7,6 +8,7 @@ import { suspectsName } from '../../model/fingerprint.js';
 import { memberName } from '../../model/member-result.js';
 import { specOf } from '../../specs/spec-of.js';
 import { type Description, describeFinding } from '../claims/describe-finding.js';
+import { rotationsOfChat } from '../facts/chat-members.js';
 import { chatsOf, nodeOfChat } from '../facts/chats.js';
 import { lastUseBeforeCooldownMs, type ServedTest, servedTestsOf, serviceOfChat } from '../facts/spare-replies.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
@@ -92,6 +94,15 @@ function warningOfSpare(view: RunView, provider: string): Finding {
   return findingOf(view, { ...description, firstCheck }, culprits, tests, failoverFacts(provider, failovers));
 }
 
+/** The options of an autoselect may share a spare. The chat then says nothing against a provider if another option had reason to fail over. */
+function fitsOtherOption(view: RunView, { chat, responders }: ServedTest, provider: string, claimed: readonly Finding[]): boolean {
+  const hasFinding = (other: string): boolean => claimed.some((finding) => isAgainst(finding, providerSuspect(other)));
+  return rotationsOfChat(view, chat).some((members) => {
+    const ahead = membersBefore([members], intersectionBy(members, responders, memberName));
+    return ahead.length > 0 && ahead.every((member) => member.provider !== provider && hasFinding(member.provider));
+  });
+}
+
 const ABOUT_REPLIES: readonly string[] = ['spec-fails-on-component', 'provider-slow', 'provider-too-expensive'];
 
 /** A warning about one stray error must not hide a node that always fails over, and neither must a wrong or late reply. */
@@ -114,7 +125,8 @@ function findingsOfProvider(
   if (ofMember !== undefined) return [ofMember];
   // The finding of a test that has failed with a spare's reply says so itself.
   const hasFailedTest = servedTestsOf(view).some((served) => isFailedCase(served.test) && passesOver(served, provider));
-  const isNews = others.length === 0 && !hasFailedTest && failoversFrom(view, provider).length > 0;
+  const hasOwnFailover = failoversFrom(view, provider).some((served) => !fitsOtherOption(view, served, provider, claimed));
+  const isNews = others.length === 0 && !hasFailedTest && hasOwnFailover;
   return isNews ? [warningOfSpare(view, provider)] : [];
 }
 
