@@ -2,8 +2,8 @@ import { uniqBy } from 'es-toolkit';
 import { wasReset } from '../engine/chat/member-reset.js';
 import { chatResultOf, countsAgainstProvider, isUncounted } from '../engine/guard/chat-result.js';
 import type { FailedCall } from '../engine/guard/provider-guard.js';
+import { possibleTargetsOf } from '../engine/nodes.js';
 import type { RunRecord } from '../record/events.js';
-import { possibleTargetsOf } from './scheduler/required-mutexes.js';
 
 /** A later run avoids these pairs of node and provider, because further failures would start a cooldown. */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {
@@ -17,8 +17,7 @@ export function failedCalls({ started, observations }: Pick<RunRecord, 'started'
     const { sentinel } = question.chat;
     const reachable = question.chat.providers ?? (sentinel === undefined ? [] : [sentinel]);
     const providers = reachable.filter((provider) => !isUncounted(result, provider));
-    const servedBy = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
-    const nodes = servedBy === undefined ? possibleTargetsOf(question, started.cluster) : [servedBy];
+    const nodes = possibleTargetsOf(question, started.cluster, outcome);
     return nodes.flatMap((node) => providers.map((provider) => ({ node, provider })));
   });
   return uniqBy(calls, ({ node, provider }) => JSON.stringify([node, provider]));

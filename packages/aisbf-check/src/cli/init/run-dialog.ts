@@ -1,5 +1,5 @@
-import { FIRST_LOCKING_RELEASE } from '../../contracts/supported-releases.js';
 import { DEFAULT_CHATS_PER_MINUTE } from '../../cluster-file/chats-per-minute.js';
+import { FIRST_LOCKING_RELEASE } from '../../contracts/supported-releases.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { plural } from '../../model/plural.js';
 import type { InitAnswers } from './answers.js';

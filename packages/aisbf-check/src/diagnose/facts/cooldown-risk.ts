@@ -1,12 +1,10 @@
 import { sortBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { isIdleSpare } from '../../engine/chat/controlled-route.js';
-import { chatResultOf } from '../../engine/guard/chat-result.js';
 import { ProviderGuard } from '../../engine/guard/provider-guard.js';
-import { nodesReachedThrough } from '../../engine/nodes.js';
+import { possibleTargetsOf } from '../../engine/nodes.js';
 import { isUserProviderName } from '../../engine/probes/chat.js';
 import type { RunView } from '../../judge/run-view.js';
-import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -18,13 +16,8 @@ import { isCompleted } from './provider-calls.js';
 // A node keeps its count of a provider's failures after the run, and no endpoint shows it.
 // So only this run's record can tell whether a further chat, by hand or by the next run, could start a cooldown.
 
-const nodesThatMayServe = ({ ctx }: RunView, { to }: HttpRequest): readonly string[] =>
-  to.kind === 'balancer' ? nodesReachedThrough(ctx, to) : [destinationName(to)];
-
-function nodesThatMayHaveServed(view: RunView, { request, http }: Exchange): readonly string[] {
-  const node = http?.servedBy?.node;
-  return node === undefined ? nodesThatMayServe(view, request) : [node];
-}
+const serversOf = ({ ctx, responses }: RunView, { request }: Exchange): readonly string[] =>
+  possibleTargetsOf(request, ctx.cluster, responses.get(request.key)?.outcome);
 
 /** Replays the recorded chats, so that the guard has the counts with which the run ended. */
 const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
@@ -32,13 +25,10 @@ const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
     isIdleSpare(view.ctx, view.responses, link, chat),
   );
   for (const exchange of sortBy(sentExchanges(view), ['toMs'])) {
-    const { request, http, tookMs } = exchange;
-    if (http !== undefined) guard.recordResponse(destinationName(request.to));
+    const { request, tookMs } = exchange;
     const outcome = view.responses.get(request.key)?.outcome;
-    if (request.chat === undefined || outcome === undefined) continue;
-    const isLate = tookMs > (request.chat.lateAfterMs ?? Number.POSITIVE_INFINITY);
-    const result = chatResultOf(request, outcome, isLate);
-    if (result !== undefined) guard.record(request, nodesThatMayHaveServed(view, exchange), result);
+    const isLate = tookMs > (request.chat?.lateAfterMs ?? Number.POSITIVE_INFINITY);
+    if (outcome !== undefined) guard.recordOutcome(request, serversOf(view, exchange), outcome, isLate);
   }
   return guard;
 });
@@ -47,7 +37,7 @@ const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
 export function isSafeToSendByHand(view: RunView, request: HttpRequest): boolean {
   if (request.chat === undefined) return true;
   if (view.responses.get(request.key)?.outcome.kind === 'withheld') return false;
-  return guardAfterRun(view).allowsByHand(request, nodesThatMayServe(view, request));
+  return guardAfterRun(view).allowsByHand(request, possibleTargetsOf(request, view.ctx.cluster));
 }
 
 /** A failed chat that a node still counts against a provider. The next run assumes a count of 0, so it would repeat that chat. */
@@ -96,7 +86,7 @@ function canLeadToCooldown(view: RunView, { node, provider, chat }: CountedFailu
 
 export const countedFailuresOf = memoizePerObject((view: RunView): readonly CountedFailure[] => {
   const failures = chatsOf(view).flatMap((chat) =>
-    failedProvidersOf(view, chat).flatMap((provider) => nodesThatMayHaveServed(view, chat).map((node) => ({ node, provider, chat }))),
+    failedProvidersOf(view, chat).flatMap((provider) => serversOf(view, chat).map((node) => ({ node, provider, chat }))),
   );
   return failures.filter((failure) => canLeadToCooldown(view, failure));
 });

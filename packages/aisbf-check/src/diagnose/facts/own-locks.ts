@@ -1,4 +1,4 @@
-import { minBy, uniqBy } from 'es-toolkit';
+import { difference, groupBy, intersection, sortBy, uniqBy } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
 import { isDenial } from '../../contracts/failure-counts.js';
 import { responseView } from '../../contracts/http-response.js';
@@ -24,17 +24,13 @@ function newLocksInHealth(view: RunView): readonly OwnLock[] {
       if (to.kind !== 'node' || path !== '/health' || http.status !== 200) return [];
       return { node: to.id, fromMs, locked: locksInHealth(responseView(http)).map(({ provider }) => provider) };
     });
-  const withLocks = reads.filter(({ locked }) => locked.length > 0);
-  return uniqBy(withLocks, ({ node, locked }) => JSON.stringify([node, locked])).flatMap(({ node, fromMs, locked }) => {
-    const first = minBy(
-      reads.filter((read) => read.node === node),
-      (read) => read.fromMs,
-    );
-    const earlier = chatsOf(view).filter((chat) => chat.fromMs <= fromMs && (nodeOfChat(chat) ?? node) === node);
-    const called = earlier.flatMap(reachableProvidersOf);
-    return locked
-      .filter((provider) => called.includes(provider) && !first?.locked.includes(provider))
-      .map((provider) => ({ provider, node }));
+  return Object.values(groupBy(reads, ({ node }) => node)).flatMap((ofNode) => {
+    const [first, ...later] = sortBy(ofNode, ['fromMs']);
+    return uniqBy(later, ({ locked }) => locked.join()).flatMap(({ node, fromMs, locked }) => {
+      const earlier = chatsOf(view).filter((chat) => chat.fromMs <= fromMs && (nodeOfChat(chat) ?? node) === node);
+      const added = difference(locked, first?.locked ?? []);
+      return intersection(added, earlier.flatMap(reachableProvidersOf)).map((provider) => ({ provider, node }));
+    });
   });
 }
 

@@ -1,6 +1,6 @@
 import type { ModelRef } from '../../contracts/contract.js';
-import type { RedisRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
+import { AMBIGUOUS_FAILURES } from '../guard/unknown-provider-guard.js';
 import { end, type Judging, observe } from '../judging.js';
 import { probedNodes } from '../nodes.js';
 import { modelName } from '../probes/chat.js';
@@ -11,32 +11,26 @@ import type { ChatAttempt } from './chat-endpoints.js';
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-  const routeModelNames = ctx.cluster.routes.map((route) => {
-    const routeModel = ctx.contract.parseModel(route.model);
-    return routeModel === undefined ? '' : modelName(routeModel);
-  });
-  const routeIndex = Math.max(0, routeModelNames.indexOf(modelName(model)));
-  const start = routeIndex % Math.max(1, nodes.length);
+  const routeModels = ctx.cluster.routes.map((route) => ctx.contract.parseModel(route.model));
+  const routeIndex = routeModels.findIndex((one) => one !== undefined && modelName(one) === modelName(model));
+  const start = Math.max(0, routeIndex) % Math.max(1, nodes.length);
   return [...nodes.slice(start), ...nodes.slice(0, start)];
 }
 
 /** Whether the next node must act as the sentinel, because the failure may lie with this node and not with a provider. */
 function* needsNextSentinel({ question, meaning }: ChatAttempt): Judging<boolean> {
   if (meaning === undefined) return (yield* observe(question)).outcome.kind === 'unanswered';
-  const { code, reachedProvider } = meaning;
-  const isUnrecognizedResponse = code === 'garbage';
-  return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || isUnrecognizedResponse;
+  return !meaning.reachedProvider || AMBIGUOUS_FAILURES.has(meaning.code);
 }
 
-const cooldownKeysRequest = ({ cluster }: CheckContext, group: string, when: 'before' | 'after'): RedisRequest | undefined =>
-  cluster.redis === undefined
-    ? undefined
-    : redisRequest({ name: 'scan', pattern: `${globLiteral(cluster.redis.cachePrefix)}*provider_disabled:*` }, `${when} ${group}`);
-
-function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] | undefined> {
-  if (request === undefined) return undefined;
-  const { outcome } = yield* observe(request);
-  return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? (outcome.answer.keys ?? []) : undefined;
+/** Scans Redis for the keys of cooldowns. The result is undefined if Redis is not declared, or does not respond. */
+function* scanCooldowns({ cluster }: CheckContext, group: string, when: 'before' | 'after') {
+  if (cluster.redis === undefined) return undefined;
+  const scan = redisRequest({ name: 'scan', pattern: `${globLiteral(cluster.redis.cachePrefix)}*provider_disabled:*` }, `${when} ${group}`);
+  const { outcome } = yield* observe(scan);
+  return outcome.kind === 'answered' && outcome.answer.kind === 'redis'
+    ? { keys: outcome.answer.keys ?? [], evidence: [scan.key] }
+    : undefined;
 }
 
 export interface UnknownProvidersChat {
@@ -47,14 +41,12 @@ export interface UnknownProvidersChat {
 
 /** Ends the test case if a provider went into cooldown since the first chat. A cooldown reveals a failed provider even after a status 200. */
 function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
-  const before = yield* keysOf(cooldownKeysRequest(ctx, group, 'before'));
-  const afterRequest = cooldownKeysRequest(ctx, group, 'after');
-  const after = yield* keysOf(afterRequest);
-  if (before === undefined || afterRequest === undefined) return;
-  const disabled = after?.find((key) => !before.includes(key));
-  if (disabled === undefined) return;
+  const before = yield* scanCooldowns(ctx, group, 'before');
+  const after = yield* scanCooldowns(ctx, group, 'after');
+  const disabled = before && after?.keys.find((key) => !before.keys.includes(key));
+  if (after === undefined || disabled === undefined) return;
   const reason = `the first request put a provider into cooldown (${disabled}), so ${group} was called on no other node`;
-  end(notEvaluated('withheld', reason, [afterRequest.key], { because: 'would-trip-cooldown' }));
+  end(notEvaluated('withheld', reason, after.evidence, { because: 'would-trip-cooldown' }));
 }
 
 /**
@@ -67,7 +59,7 @@ function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
  */
 export function* waitForSentinel(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
   // This scan records the state before the first chat. An equal request is sent only once, so `requireNoCooldown` later gets this response.
-  yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
+  yield* scanCooldowns(ctx, chat.group, 'before');
   let last: ChatAttempt | undefined;
   for (const sentinel of nodesInTurn(ctx, chat.model)) {
     if (sentinel === node) return last;

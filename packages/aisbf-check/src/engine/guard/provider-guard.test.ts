@@ -4,8 +4,8 @@ import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { ChatResult } from './chat-result.js';
 import { ProviderGuard } from './provider-guard.js';
 
-const OK: ChatResult = { kind: 'response', code: 'completed', reachedProvider: true, status: 200 };
-const DOWN: ChatResult = { kind: 'response', code: 'upstream-failed', reachedProvider: true, status: 500 };
+const OK: ChatResult = { kind: 'response', code: 'completed', reachedProvider: true, detail: '', status: 200 };
+const DOWN: ChatResult = { kind: 'response', code: 'upstream-failed', reachedProvider: true, detail: '', status: 500 };
 const NODES = ['n1', 'n2'];
 
 const direct = (id: string, provider: string, nth = 0): HttpRequest => chat(node(id), 'direct', [provider], nth);

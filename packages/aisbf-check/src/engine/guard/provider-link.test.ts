@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ChatResult } from './chat-result.js';
 import { linkFailureOf } from './provider-link.js';
 
-const failed = (status: number): ChatResult => ({ kind: 'response', code: 'upstream-failed', reachedProvider: true, status });
+const failed = (status: number): ChatResult => ({ kind: 'response', code: 'upstream-failed', reachedProvider: true, detail: '', status });
 const CUT_OFF = 'may have served a stream that was cut off';
 
 it.each<[string, ChatResult, string]>([

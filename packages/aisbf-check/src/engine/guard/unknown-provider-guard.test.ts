@@ -6,6 +6,7 @@ const response = (code: Extract<ChatResult, { kind: 'response' }>['code'], more:
   kind: 'response',
   code,
   reachedProvider: true,
+  detail: '',
   status: code === 'completed' ? 200 : 500,
   ...more,
 });

@@ -12,19 +12,10 @@ const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
 ]);
 
 /** A node or a provider may have caused these failures. `garbage` is a response that fits no expected format. */
-const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
+export const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
 
 /** Each node gets the chat in turn. If this many fail and none completes it, the providers are suspected, which all nodes share. */
 const MAX_AMBIGUOUS_FAILURES = 2;
-
-interface RouteState {
-  readonly hasCompletedChat: boolean;
-  readonly ambiguousFailures: number;
-  /** Set once the route gets no more chats. It continues the sentence "the members of ROUTE are unknown, and ...". */
-  readonly stopReason?: string;
-}
-
-const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 0 };
 
 /**
  * Protects the providers behind a route (its members) when the run cannot find out which they are. After repeated failures, AISBF disables
@@ -32,54 +23,43 @@ const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 
  * tried.
  */
 export class UnknownProviderGuard {
-  readonly #routes = new Map<string, RouteState>();
+  readonly #completedRoutes = new Set<string>();
+  readonly #ambiguousFailures = new Map<string, number>();
+  /** Each reason continues the sentence "the members of ROUTE are unknown, and ...". */
+  readonly #stopReasons = new Map<string, string>();
 
+  /** Any other result, such as a refused connection or the rejection of a token, does not count against the providers. */
   record(route: string, result: ChatResult): void {
-    const state = this.#routes.get(route) ?? UNTRIED_ROUTE;
-    if (state.stopReason === undefined) this.#routes.set(route, stateAfter(state, result));
+    if (this.#stopReasons.has(route)) return;
+    if (result.kind === 'unanswered') {
+      if (!NEVER_SENT.has(result.class)) this.#recordAmbiguous(route, `no response (${failureText(result.class)})`);
+    } else if (result.code !== 'completed') {
+      const failure = `${failureText(result.code)}, HTTP ${result.status}`;
+      if (PROVIDER_FAILURES.has(result.code)) this.stop(route, `one of them already failed: ${failure}`);
+      if (AMBIGUOUS_FAILURES.has(result.code)) this.#recordAmbiguous(route, failure);
+    } else if (result.failedOver === true) this.stop(route, 'an earlier response says that one of them failed');
+    else this.#completedRoutes.add(route);
   }
 
+  #recordAmbiguous(route: string, failure: string): void {
+    const count = (this.#ambiguousFailures.get(route) ?? 0) + 1;
+    this.#ambiguousFailures.set(route, count);
+    if (count >= MAX_AMBIGUOUS_FAILURES && !this.hasCompleted(route))
+      this.stop(route, `${MAX_AMBIGUOUS_FAILURES} nodes failed the same way, which a provider may have caused: ${failure}`);
+  }
+
+  /** True if a chat may go to this route beside one on another node. */
   hasCompleted(route: string): boolean {
-    return this.#routes.get(route)?.hasCompletedChat === true;
+    return this.#completedRoutes.has(route);
   }
 
-  stop(route: string, stopReason: string): void {
-    this.#routes.set(route, { ...UNTRIED_ROUTE, stopReason });
+  stop(route: string, reason: string): void {
+    this.#stopReasons.set(route, reason);
   }
 
   /** Returns why the route gets no more chats, or undefined if it still does. */
   forbids(route: string): string | undefined {
-    const stopReason = this.#routes.get(route)?.stopReason;
-    return stopReason === undefined ? undefined : `the members of ${route} are unknown, and ${stopReason}`;
+    const reason = this.#stopReasons.get(route);
+    return reason === undefined ? undefined : `the members of ${route} are unknown, and ${reason}`;
   }
-}
-
-/**
- * Decides whether the result of a chat stops its route.
- * @example One `upstream-failed` stops it, and a refused connection never does. One `internal-error` does not, but a time-out after that
- * does, unless the route has completed a chat.
- */
-function stateAfter(state: RouteState, result: ChatResult): RouteState {
-  if (result.kind === 'unanswered') {
-    if (NEVER_SENT.has(result.class)) return state;
-    return stateAfterAmbiguousFailure(state, `no response (${failureText(result.class)})`);
-  }
-  if (result.code === 'completed') {
-    // `failedOver` means that one member failed, and another completed the chat.
-    if (result.failedOver === true) return { ...state, stopReason: 'an earlier response says that one of them failed' };
-    return { ...state, hasCompletedChat: true };
-  }
-  const failure = `${failureText(result.code)}, HTTP ${result.status}`;
-  if (PROVIDER_FAILURES.has(result.code)) return { ...state, stopReason: `one of them already failed: ${failure}` };
-  if (AMBIGUOUS_FAILURES.has(result.code)) return stateAfterAmbiguousFailure(state, failure);
-  // Any other response, such as the rejection of a token, does not count against the providers.
-  return state;
-}
-
-function stateAfterAmbiguousFailure(state: RouteState, failure: string): RouteState {
-  const updated = { ...state, ambiguousFailures: state.ambiguousFailures + 1 };
-  const isProviderSuspected = !updated.hasCompletedChat && updated.ambiguousFailures >= MAX_AMBIGUOUS_FAILURES;
-  if (!isProviderSuspected) return updated;
-  const stopReason = `${MAX_AMBIGUOUS_FAILURES} nodes failed the same way, which a provider may have caused: ${failure}`;
-  return { ...updated, stopReason };
 }

@@ -6,6 +6,7 @@ import { keyedProvidersOn } from '../../engine/provider-settings.js';
 import { healthRequests } from '../detect-contract.js';
 import { sendBatch } from '../scheduler/send-batch.js';
 import type { Session } from '../session.js';
+import { firstHealthOf } from './own-locks.js';
 
 function* readNode(ctx: CheckContext, node: string): Judging<void> {
   yield* observeAll(healthRequests(ctx.cluster, node));
@@ -15,8 +16,7 @@ function* readNode(ctx: CheckContext, node: string): Judging<void> {
 /** Reads which providers each node has locked, and which a direct chat could lock. That counts even if the run does not test the node. */
 export async function readLocks(session: Session, ctx: CheckContext): Promise<void> {
   const { cluster, responses } = session;
-  const isSilent = (node: string): boolean =>
-    healthRequests(cluster, node).some(({ key }) => responses.get(key)?.outcome.kind === 'unanswered');
+  const isSilent = (node: string): boolean => firstHealthOf(session, node).some(({ outcome }) => outcome.kind === 'unanswered');
   const nodes = probedNodes(cluster).filter(
     ({ id }) => cluster.allow.includes('spends') && isGuardedAgainstLocks(ctx, responses, id) && !isSilent(id),
   );

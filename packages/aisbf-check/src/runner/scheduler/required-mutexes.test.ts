@@ -35,7 +35,7 @@ describe('chats over a rotation whose members are unknown', () => {
       const guard = new ProviderGuard(harmAllowed);
       const first = chatTo(n1, 'alice', 'rotation/support');
       expect(guard.forbids(first, ['n1'])).toBeUndefined();
-      guard.record(first, ['n1'], { kind: 'response', code: 'all-providers-failed', reachedProvider: true, status: 502 });
+      guard.record(first, ['n1'], { kind: 'response', code: 'all-providers-failed', reachedProvider: true, detail: '', status: 502 });
       for (const to of [n2, { kind: 'balancer' } as const])
         expect(guard.forbids(chatTo(to, 'root1', 'rotation/support'), ['n1', 'n2', 'n3']) === undefined).toBe(harmAllowed);
     }

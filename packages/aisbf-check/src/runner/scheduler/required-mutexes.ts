@@ -1,4 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { possibleTargetsOf } from '../../engine/nodes.js';
 import { isMemberChat } from '../../model/chat-purpose.js';
 import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
@@ -6,12 +7,6 @@ import type { MutexRequest } from './mutexes.js';
 
 /** A mutex of a lower rank is acquired first. */
 const RANK = { test: 0, token: 1, providerGroup: 2, provider: 3, order: 4 } as const;
-
-/** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
-export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): readonly string[] {
-  if (request.to.kind !== 'balancer') return [destinationName(request.to)];
-  return cluster.nodes.filter((node) => node.drain === undefined).map((node) => node.id);
-}
 
 export const bearerKey = (request: HttpRequest): string => `bearer ${JSON.stringify(request.bearer)}`;
 

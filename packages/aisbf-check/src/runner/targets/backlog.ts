@@ -1,11 +1,11 @@
 import { once, takeRightWhile } from 'es-toolkit';
 import { wasGivenUp } from '../../contracts/given-up.js';
+import { possibleTargetsOf } from '../../engine/nodes.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { isExpensive } from '../../patterns/standstills.js';
 import { allowsOverlap } from '../scheduler/node-turns.js';
-import { possibleTargetsOf } from '../scheduler/required-mutexes.js';
 import { gotResponse, type Ledger, type Ledgers } from './ledger.js';
 import { type SendSideProbe, showsBlockedNode } from './side-probe.js';
 
