@@ -109,6 +109,10 @@ test.each([
   const untimed = await gate({ slots: {}, balancer: 'none', specs: specsOn(SHOP, 6, {}, chat) });
   expect(timed.exitCode).toBe(0);
   expect(timed.seconds / untimed.seconds).toBeLessThanOrEqual(1.3);
+  // At a balancer, the timed chats follow each other.
+  const withBalancer = await gate({ slots: {}, balancer: 'plain', specs: specsOn(SHOP, 6, { expect: limit }, chat) });
+  expect(withBalancer.exitCode).toBe(0);
+  expect(withBalancer.seconds / (untimed.seconds + (6 * REPLY_MS) / 1000)).toBeLessThanOrEqual(1.3);
 });
 
 const timedRoute = (model: string): Partial<Scenario> => ({
