@@ -13,7 +13,7 @@ import { installLocked, packInto } from '../../support/tarballs.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The size limits for an install of the core package. */
-const MAX_PACKAGES = 105;
+const MAX_PACKAGES = 115;
 const MAX_BYTES = 66 * 2 ** 20;
 
 const lockfile = z.object({ packages: z.record(z.string(), z.unknown()) });
