@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
-import { harmLabOptions, measureHarm } from '../../packages/lab/src/uses/score/harm.js';
+import { harmLabOptions, measureHarm } from '../../tools/score/harm.js';
 
 // `aisbf-check score --harm` measures this for every fault at every target.
 

@@ -7,7 +7,7 @@ import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
 import { send } from '../../packages/lab/src/support/send.js';
-import { harmLabOptions } from '../../packages/lab/src/uses/score/harm.js';
+import { harmLabOptions } from '../../tools/score/harm.js';
 
 /** Two equal clusters, of which only `tested` gets a run. Their cooldowns last as long as those of the release. */
 export async function startEqualClusters(options: LabOptions) {

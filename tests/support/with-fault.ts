@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
 import type { Expected, Lab, TargetedFault } from '../../packages/lab/src/model/lab.js';
-import { judgeFault } from '../../packages/lab/src/uses/score/judge-fault.js';
+import { judgeFault } from '../../tools/score/judge-fault.js';
 import { diagnoseLab } from '../diagnosis/clusters/diagnose-lab.js';
 
 /** Returns the fault `ID[:TARGET]` of a lab, which is not yet injected. */

@@ -1,6 +1,6 @@
 import type { Finding } from 'aisbf-check';
 import { fingerprintOf } from 'aisbf-check/runs';
-import { componentsOf } from '../../packages/lab/src/uses/score/judge-component.js';
+import { componentsOf } from '../score/judge-component.js';
 import type { Wanted, WantedFinding } from './wanted.js';
 
 interface Report {

@@ -1,5 +1,5 @@
 import type { Finding } from 'aisbf-check';
-import { componentsOf } from '../../packages/lab/src/uses/score/judge-component.js';
+import { componentsOf } from '../score/judge-component.js';
 import type { InForce } from './stored.js';
 
 /** This finding only reports what the cluster file lacks. It suspects no component. */

@@ -3,7 +3,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { componentsOf } from '../../packages/lab/src/uses/score/judge-component.js';
+import { componentsOf } from '../score/judge-component.js';
 import type { InForce, StoredRecord } from './stored.js';
 import type { Wanted } from './wanted.js';
 

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
-import type { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
+import type { ReusableLab } from '../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { type Failure, isOfProvider } from './failure.js';
 import { Gate } from './gate.js';
 import { install } from './install.js';

@@ -1,5 +1,5 @@
 import { on } from 'node:events';
-import { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
+import { ReusableLab } from '../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import type { Failure } from './failure.js';
 import { keepOutcome, recordPath } from './outcome.js';
 import { SMALL_LAB } from './small-lab.js';

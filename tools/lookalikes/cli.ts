@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
-import { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
+import { ReusableLab } from '../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';
 import { cleanUpScript, SMALL_LAB, untilReady } from '../invent/small-lab.js';
 import { Injector } from './injector.js';

@@ -1,5 +1,5 @@
-import type { FaultCase } from '../../packages/lab/src/uses/score/case.js';
-import { faultCases, type ScoreOptions } from '../../packages/lab/src/uses/score/plan.js';
+import type { FaultCase } from '../score/case.js';
+import { faultCases, type ScoreOptions } from '../score/plan.js';
 
 /** This pack of the corpus holds runs of today's probes. Each recording replaces it. */
 export const CURRENT_PACK = 'current';

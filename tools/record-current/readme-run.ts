@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
-import type { FaultCase } from '../../packages/lab/src/uses/score/case.js';
-import { storeFault } from '../../packages/lab/src/uses/score/stored-faults.js';
+import type { FaultCase } from '../score/case.js';
+import { storeFault } from '../score/stored-faults.js';
 
 /** README's file gets these addresses from the lab's own file. It gets no account that can write to MySQL. */
 const addressesSchema = z.object({

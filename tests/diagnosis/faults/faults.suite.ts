@@ -1,5 +1,5 @@
 import { afterAll, it } from 'vitest';
-import { ReusableLab } from '../../../packages/lab/src/uses/shared/reusable-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { SEED } from '../../support/seed.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 

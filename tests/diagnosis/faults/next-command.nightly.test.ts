@@ -9,7 +9,7 @@ import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js
 import { shellQuote } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/model/lab.js';
-import { ReusableLab } from '../../../packages/lab/src/uses/shared/reusable-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { repeatIfBusy } from '../../support/repeat-if-busy.js';

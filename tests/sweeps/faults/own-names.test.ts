@@ -11,7 +11,7 @@ import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Fault, Lab } from '../../../packages/lab/src/model/lab.js';
 import type { LabOptions } from '../../../packages/lab/src/model/lab-options.js';
 import { LabUsageError } from '../../../packages/lab/src/support/errors.js';
-import { ReusableLab } from '../../../packages/lab/src/uses/shared/reusable-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { chatAs, modelsOf } from '../../lab/client.js';
 import { provider, TEAMS, type Team, teamLabOptions } from '../../support/team-labs.js';
 import { faultNamed } from '../../support/with-fault.js';

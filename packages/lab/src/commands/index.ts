@@ -4,7 +4,7 @@ import { allEngines } from '../engines/engines.js';
 import { drillCommand } from './drill.js';
 import { labCommand } from './lab.js';
 import { reproduceCommand } from './reproduce.js';
-import { scoreCommand } from './score.js';
+import { scoreCommand } from '../../../../tools/score/cli.js';
 
 /** The commands that this package adds to `aisbf-check`. */
 export const commands = (kit: CommandKit): readonly Command[] => [

@@ -1,5 +1,5 @@
 import { range, sortBy } from 'es-toolkit';
-import { ReusableLab } from '../../shared/reusable-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { drainQueue, isSlowFault } from '../run-score.js';
 import type { VariationOutcome } from './outcome.js';
 import type { VariationCase, VariationPlan } from './plan.js';

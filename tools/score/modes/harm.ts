@@ -1,12 +1,12 @@
 import { type Io, onInterrupt, plural } from 'aisbf-check/commands';
-import { knownFaults } from '../faults/registry.js';
-import { isAllowed } from '../uses/score/allowance.js';
-import { caseName, type FaultCase } from '../uses/score/case.js';
-import { type Harm, harmLabOptions, measureHarm } from '../uses/score/harm.js';
-import { faultCases } from '../uses/score/plan.js';
-import { drainQueue, labOptions } from '../uses/score/run-score.js';
-import { ReusableLab } from '../uses/shared/reusable-lab.js';
-import { type ScoreCommandOptions, scorePlanOf } from './score-run.js';
+import { knownFaults } from '../../../packages/lab/src/faults/registry.js';
+import { isAllowed } from '../allowance.js';
+import { caseName, type FaultCase } from '../case.js';
+import { type Harm, harmLabOptions, measureHarm } from '../harm.js';
+import { faultCases } from '../plan.js';
+import { drainQueue, labOptions } from '../run-score.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
+import { type ScoreCommandOptions, scorePlanOf } from './faults.js';
 
 interface HarmOutcome extends FaultCase, Partial<Harm> {
   /** The error, if the case could not be run. */

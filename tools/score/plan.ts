@@ -1,11 +1,11 @@
-import type { TargetKind } from '../../faults/fault-definition.js';
-import { findFault } from '../../faults/find-fault.js';
-import { faultTargets, knownFaults } from '../../faults/registry.js';
-import type { EngineName, LabContract, NodeKindName } from '../../model/lab-options.js';
-import { labSpec } from '../../topology/lab-spec.js';
-import { narrowLabSpec } from '../../topology/narrow.js';
-import { seededRandom } from '../../topology/seeded-random.js';
-import type { LabSpec } from '../../topology/spec.js';
+import type { TargetKind } from '../../packages/lab/src/faults/fault-definition.js';
+import { findFault } from '../../packages/lab/src/faults/find-fault.js';
+import { faultTargets, knownFaults } from '../../packages/lab/src/faults/registry.js';
+import type { EngineName, LabContract, NodeKindName } from '../../packages/lab/src/model/lab-options.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
+import { narrowLabSpec } from '../../packages/lab/src/topology/narrow.js';
+import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
+import type { LabSpec } from '../../packages/lab/src/topology/spec.js';
 import type { FaultCase, HealthyCase, LabSize } from './case.js';
 
 /** Returns the providers that a chat over the lab's routes can reach. */

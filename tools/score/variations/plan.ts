@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { sortBy } from 'es-toolkit';
-import { isFaultListed } from '../../../faults/define-fault.js';
-import { findFault } from '../../../faults/find-fault.js';
-import { allFaults, faultTargets } from '../../../faults/registry.js';
-import type { NodeKindName } from '../../../model/lab-options.js';
-import { labSpec } from '../../../topology/lab-spec.js';
-import { allVariations, findVariation } from '../../../variations/registry.js';
-import type { Variation } from '../../../variations/variation.js';
+import { isFaultListed } from '../../../packages/lab/src/faults/define-fault.js';
+import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
+import { allFaults, faultTargets } from '../../../packages/lab/src/faults/registry.js';
+import type { NodeKindName } from '../../../packages/lab/src/model/lab-options.js';
+import { labSpec } from '../../../packages/lab/src/topology/lab-spec.js';
+import { allVariations, findVariation } from '../../../packages/lab/src/variations/registry.js';
+import type { Variation } from '../../../packages/lab/src/variations/variation.js';
 import type { FaultCase } from '../case.js';
 
 /** One case of `score --variations`: a variation, alone or paired with a fault. */

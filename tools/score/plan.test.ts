@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { labSpecForOptions } from '../../api/start-lab.js';
-import { faultTargets, knownFaults } from '../../faults/registry.js';
-import { labSpec } from '../../topology/lab-spec.js';
+import { labSpecForOptions } from '../../packages/lab/src/api/start-lab.js';
+import { faultTargets, knownFaults } from '../../packages/lab/src/faults/registry.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
 
 const options: ScoreOptions = {

@@ -1,18 +1,18 @@
 import { randomInt } from 'node:crypto';
 import { type Io, onInterrupt } from 'aisbf-check/commands';
-import { LabUsageError } from '../support/errors.js';
-import { isAllowed } from '../uses/score/allowance.js';
+import { LabUsageError } from '../../../packages/lab/src/support/errors.js';
+import { isAllowed } from '../allowance.js';
 import {
   notRunVariationOutcome,
   outcomeText,
   type VariationOutcome,
   variationsText,
   variationTotals,
-} from '../uses/score/variations/outcome.js';
-import { type VariationCase, type VariationPlan, variationCases } from '../uses/score/variations/plan.js';
-import { runCases } from '../uses/score/variations/run-cases.js';
-import { StoredCases } from '../uses/score/variations/stored-cases.js';
-import { concurrentLabCount, type ScoreCommandOptions } from './score-run.js';
+} from '../variations/outcome.js';
+import { type VariationCase, type VariationPlan, variationCases } from '../variations/plan.js';
+import { runCases } from '../variations/run-cases.js';
+import { StoredCases } from '../variations/stored-cases.js';
+import { concurrentLabCount, type ScoreCommandOptions } from './faults.js';
 
 const DEFAULT_PAIR_COUNT = 150;
 

@@ -1,5 +1,5 @@
 import { plural } from 'aisbf-check/commands';
-import type { LabOptions } from '../../model/lab-options.js';
+import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
 
 /** A custom size for a lab: the number of nodes, and the ids of the default identities and routes to keep. */
 export type LabSize = Required<Pick<LabOptions, 'nodes' | 'contract' | 'identities' | 'routes'>>;

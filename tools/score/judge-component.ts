@@ -1,5 +1,5 @@
 import type { Finding, Suspect } from 'aisbf-check/runs';
-import type { Expected } from '../../model/lab.js';
+import type { Expected } from '../../packages/lab/src/model/lab.js';
 
 type Suspects = Expected['culprits'];
 

@@ -5,16 +5,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Document, runChecks } from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
 import { parse } from 'yaml';
-import { findFault } from '../../faults/find-fault.js';
-import { labTempDir } from '../../faults/helpers/lab-access.js';
-import { clearProviderCooldown, hasCooldown } from '../../faults/helpers/provider-fault.js';
-import { writeClusterFile } from '../../generated-files/write-cluster-file.js';
-import type { Lab } from '../../model/lab.js';
-import type { LabOptions } from '../../model/lab-options.js';
-import type { LabNode } from '../../model/lab-parts.js';
-import { send } from '../../support/send.js';
-import { labSpec } from '../../topology/lab-spec.js';
-import { RELEASE_COOLDOWN_SECONDS } from '../../topology/spec.js';
+import { findFault } from '../../packages/lab/src/faults/find-fault.js';
+import { labTempDir } from '../../packages/lab/src/faults/helpers/lab-access.js';
+import { clearProviderCooldown, hasCooldown } from '../../packages/lab/src/faults/helpers/provider-fault.js';
+import { writeClusterFile } from '../../packages/lab/src/generated-files/write-cluster-file.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
+import type { LabNode } from '../../packages/lab/src/model/lab-parts.js';
+import { send } from '../../packages/lab/src/support/send.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
+import { RELEASE_COOLDOWN_SECONDS } from '../../packages/lab/src/topology/spec.js';
 import type { FaultCase } from './case.js';
 
 /** A direct route, a rotation and an autoselect. Together they use every provider. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { finding } from '../../../testing/finding.js';
+import { finding } from '../../packages/lab/testing/finding.js';
 import { falseAlarmsIn } from './score-healthy.js';
 
 const asksForUser = finding({ title: 'no user is declared', culprits: [{ factor: 'setting', level: 'identities' }] });

@@ -2,15 +2,15 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism, freemem } from 'node:os';
 import type { Io } from 'aisbf-check/commands';
 import { onInterrupt, plural, takesColor } from 'aisbf-check/commands';
-import type { EngineName, NodeKindName } from '../model/lab-options.js';
-import { omitUndefined } from '../support/omit-undefined.js';
-import { type Allowance, isAllowed } from '../uses/score/allowance.js';
-import { caseName, isFaultCasePassed, isHealthyCasePassed, sizeText } from '../uses/score/case.js';
-import type { ScoreOptions } from '../uses/score/plan.js';
-import { runScore, type ScoreProgress } from '../uses/score/run-score.js';
-import { scoreText, scoreTotals } from '../uses/score/score-text.js';
-import { unforeseenText, unforeseenTotals } from '../uses/score/unforeseen-text.js';
-import { scoreWithMatchingRulesDisabled, type UnforeseenOutcome } from '../uses/score/without-signature.js';
+import type { EngineName, NodeKindName } from '../../../packages/lab/src/model/lab-options.js';
+import { omitUndefined } from '../../../packages/lab/src/support/omit-undefined.js';
+import { type Allowance, isAllowed } from '../allowance.js';
+import { caseName, isFaultCasePassed, isHealthyCasePassed, sizeText } from '../case.js';
+import type { ScoreOptions } from '../plan.js';
+import { runScore, type ScoreProgress } from '../run-score.js';
+import { scoreText, scoreTotals } from '../score-text.js';
+import { unforeseenText, unforeseenTotals } from '../unforeseen-text.js';
+import { scoreWithMatchingRulesDisabled, type UnforeseenOutcome } from '../without-signature.js';
 
 export interface ScoreCommandOptions extends Allowance {
   readonly engine: EngineName;

@@ -1,5 +1,5 @@
 import type { Document } from 'aisbf-check/runs';
-import type { Expected } from '../../model/lab.js';
+import type { Expected } from '../../packages/lab/src/model/lab.js';
 import type { FaultOutcome } from './case.js';
 
 type Judged = Pick<FaultOutcome, 'detected' | 'culprit' | 'layer' | 'fix' | 'symptom' | 'exitCode' | 'falseBlame' | 'found'>;

@@ -1,8 +1,8 @@
 import type { Document } from 'aisbf-check/runs';
-import type { DrawnParameters } from '../../../faults/ranges.js';
-import type { Expected } from '../../../model/lab.js';
-import { drawVariationValues } from '../../../variations/apply-variation.js';
-import { findVariation } from '../../../variations/registry.js';
+import type { DrawnParameters } from '../../../packages/lab/src/faults/ranges.js';
+import type { Expected } from '../../../packages/lab/src/model/lab.js';
+import { drawVariationValues } from '../../../packages/lab/src/variations/apply-variation.js';
+import { findVariation } from '../../../packages/lab/src/variations/registry.js';
 import { judgeVariation, VARIATION_RESULTS, type VariationResult } from './judge-variation.js';
 import { type VariationCase, variationCaseName } from './plan.js';
 

@@ -1,9 +1,9 @@
-import { diagnoseLab } from '../../api/diagnose/diagnose-lab.js';
-import { findFault } from '../../faults/find-fault.js';
-import { withFaults } from '../../faults/with-faults.js';
-import type { Lab } from '../../model/lab.js';
-import { omitUndefined } from '../../support/omit-undefined.js';
-import { seededRandom } from '../../topology/seeded-random.js';
+import { diagnoseLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
+import { findFault } from '../../packages/lab/src/faults/find-fault.js';
+import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import { omitUndefined } from '../../packages/lab/src/support/omit-undefined.js';
+import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
 import type { FaultCase, FaultOutcome } from './case.js';
 import { judgeFault } from './judge-fault.js';
 import type { ScoreOptions } from './plan.js';

@@ -2,8 +2,8 @@ import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
-import { refuseWindows } from '../support/refuse-windows.js';
-import type { ScoreCommandOptions } from './score-run.js';
+import { refuseWindows } from '../../packages/lab/src/support/refuse-windows.js';
+import type { ScoreCommandOptions } from './modes/faults.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
@@ -11,8 +11,8 @@ const DIAGNOSIS_ONLY_OPTIONS = ['drawnSizes', 'healthy', 'draws', 'otherClients'
 const FAULT_ONLY_OPTIONS = ['release', 'repair', 'oneTarget', 'harm', ...DIAGNOSIS_ONLY_OPTIONS];
 
 async function scorerFor({ harm, variations }: ScoreCommandOptions) {
-  if (harm) return (await import('./score-harm.js')).scoreHarm;
-  return variations ? (await import('./score-variations.js')).scoreVariations : (await import('./score-run.js')).score;
+  if (harm) return (await import('./modes/harm.js')).scoreHarm;
+  return variations ? (await import('./modes/variations.js')).scoreVariations : (await import('./modes/faults.js')).score;
 }
 
 export function scoreCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {

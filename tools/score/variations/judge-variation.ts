@@ -1,6 +1,6 @@
 import type { Document, Finding } from 'aisbf-check/runs';
-import type { Expected } from '../../../model/lab.js';
-import type { Variation } from '../../../variations/variation.js';
+import type { Expected } from '../../../packages/lab/src/model/lab.js';
+import type { Variation } from '../../../packages/lab/src/variations/variation.js';
 import { judgeFault } from '../judge-fault.js';
 
 const EXIT_PROBLEM_FOUND = 1;

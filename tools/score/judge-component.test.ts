@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding, Suspect } from '../../../../aisbf-check/src/model/finding.js';
+import type { Finding, Suspect } from '../../packages/aisbf-check/src/model/finding.js';
 import { scoreBlamedComponents } from './judge-component.js';
 
 const node: Suspect = { factor: 'node', level: 'n1' };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { allVariations, findVariation } from '../../../variations/registry.js';
+import { allVariations, findVariation } from '../../../packages/lab/src/variations/registry.js';
 import { type VariationPlan, variationCaseName, variationCases } from './plan.js';
 
 const plan: VariationPlan = { nodeKind: 'fake', seed: 7, variations: [], faults: [], pairs: 150 };

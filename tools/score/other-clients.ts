@@ -1,7 +1,7 @@
 import { setInterval } from 'node:timers/promises';
-import type { Lab } from '../model/lab.js';
-import { type Reply, send } from '../support/send.js';
-import type { SpecIdentity, SpecRoute } from '../topology/spec.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import { type Reply, send } from '../../packages/lab/src/support/send.js';
+import type { SpecIdentity, SpecRoute } from '../../packages/lab/src/topology/spec.js';
 
 /** Prompts repeat, as they do in real applications, so some responses come from the cache. */
 const DISTINCT_PROMPTS = 20;

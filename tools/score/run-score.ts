@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { startLab } from '../../api/start-lab.js';
-import { knownFaults } from '../../faults/registry.js';
-import type { LabOptions } from '../../model/lab-options.js';
-import { omitUndefined } from '../../support/omit-undefined.js';
-import { ReusableLab } from '../shared/reusable-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { knownFaults } from '../../packages/lab/src/faults/registry.js';
+import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
+import { omitUndefined } from '../../packages/lab/src/support/omit-undefined.js';
+import { ReusableLab } from '../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
 import { notRunFaultOutcome, scoreFault } from './score-fault.js';

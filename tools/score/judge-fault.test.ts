@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding } from '../../../../aisbf-check/src/model/finding.js';
-import type { Document } from '../../../../aisbf-check/src/report/document.js';
-import { finding } from '../../../testing/finding.js';
+import type { Finding } from '../../packages/aisbf-check/src/model/finding.js';
+import type { Document } from '../../packages/aisbf-check/src/report/document.js';
+import { finding } from '../../packages/lab/testing/finding.js';
 import { judgeFault } from './judge-fault.js';
 
 const expected = {

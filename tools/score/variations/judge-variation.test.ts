@@ -1,6 +1,6 @@
 import type { Document, Finding } from 'aisbf-check/runs';
 import { expect, it } from 'vitest';
-import { expectedFinding, suspect } from '../../../faults/expect.js';
+import { expectedFinding, suspect } from '../../../packages/lab/src/faults/expect.js';
 import { judgeVariation, type VariationResult } from './judge-variation.js';
 
 const down: Finding = {

@@ -2,8 +2,8 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type RunRecord, readRecord } from 'aisbf-check/runs';
 import { z } from 'zod';
-import type { Expected } from '../../model/lab.js';
-import { LabUsageError } from '../../support/errors.js';
+import type { Expected } from '../../packages/lab/src/model/lab.js';
+import { LabUsageError } from '../../packages/lab/src/support/errors.js';
 import type { FaultCase } from './case.js';
 
 export const storedFaultSchema = z.object({
