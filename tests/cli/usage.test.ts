@@ -97,7 +97,7 @@ test('the help lists the commands of the three jobs first, and all others in its
     'init doctor gate',
     'nightly history',
     'diagnose explain reproduce lab',
-    'changes compare completion contract drill export fleet judge merge replay score watch help',
+    'changes compare completion contract drill export fleet judge merge replay watch help',
   ]);
 });
 

@@ -58,10 +58,9 @@ describe('the commands in the pages', () => {
   test('name checks and faults that exist', () => {
     const checks = new Set(allChecks.map(({ id }) => id));
     const faults = new Set([...allFaults, ...containerFaults].map(({ id }) => id));
-    const named = shown.filter(({ command }) => command !== 'score');
     const isWord = (id: string): boolean => /^[a-z]/.test(id);
-    expect(valuesOf('--check', named).filter((id) => isWord(id) && !checks.has(id))).toEqual([]);
-    const targeted = valuesOf('--fault', named).map((fault) => fault.split(/[:[]/)[0] ?? '');
+    expect(valuesOf('--check', shown).filter((id) => isWord(id) && !checks.has(id))).toEqual([]);
+    const targeted = valuesOf('--fault', shown).map((fault) => fault.split(/[:[]/)[0] ?? '');
     expect(targeted.filter((id) => isWord(id) && !faults.has(id))).toEqual([]);
     expect(targeted.length).toBeGreaterThan(5);
   });

@@ -2,9 +2,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { playbookVariables } from '../../packages/lab/src/commands/playbook-variables.js';
-import { startOtherClients } from '../../tools/score/other-clients.js';
 import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, send } from '../../packages/lab/src/faults/toolkit.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
+import { startOtherClients } from '../../tools/score/other-clients.js';
 import { runningClientsMeetFaults } from '../support/keep-alive.js';
 import { chatAs, streamAs } from './client.js';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { harmLabOptions, measureHarm } from '../../tools/score/harm.js';
 
-// `aisbf-check score --harm` measures this for every fault at every target.
+// `tools/score --harm` measures this for every fault at every target.
 
 test('if a node cannot reach a provider, what worked before a gate works after it', async () => {
   await using lab = await startLab(harmLabOptions({ engine: 'native' }));

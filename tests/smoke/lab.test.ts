@@ -1,4 +1,4 @@
-// commands.test.ts covers the commands that start no lab, and tests/diagnosis/faults covers `score`.
+// commands.test.ts covers the commands that start no lab.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';

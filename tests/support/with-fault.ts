@@ -17,7 +17,7 @@ export const withFault = <T>(lab: Lab, name: string, work: () => Promise<T>): Pr
 
 const CORRECT_DIAGNOSIS = { detected: true, culprit: true, layer: true, fix: true, symptom: true, exitCode: true, falseBlame: 0 };
 
-/** Asserts that the diagnosis has the expected finding and no other, with the same comparison as `aisbf-check score`. */
+/** Asserts that the diagnosis has the expected finding and no other, with the same comparison as `tools/score`. */
 async function expectFound(lab: Lab, expected: Expected): Promise<void> {
   const { found, ...judged } = judgeFault(await diagnoseLab(lab), expected);
   expect(judged, `expected ${JSON.stringify(expected)}, found: ${found.join('; ')}`).toEqual(CORRECT_DIAGNOSIS);

@@ -87,7 +87,7 @@ Options:
   --accept-worse    store them even if they became worse
   --show <name>     write one record to a file, for aisbf-check judge
   --trace <name>    print what each pass of the diagnosis does to one record
-  --add <dir>       add the records that aisbf-check score --records wrote
+  --add <dir>       add the records that the tool score wrote with --records
   --pack <name>     the pack that they are added to
   --corpus <dir>    where the records are (default: fixtures/corpus)
   -h, --help        display help for command`;

@@ -11,7 +11,7 @@ const faultShape = z.object({
   id: z.string(),
   expected: z.object({ layer: z.string().nullable(), culprits: z.array(z.object({ factor: z.string(), level: z.string() })) }),
 });
-/** This is the format that `aisbf-check score --records` writes. It is a list if several faults were injected. */
+/** This is the format that `node tools/run.mjs score --records` writes. It is a list if several faults were injected. */
 const expectedShape = z.union([z.array(faultShape), faultShape.transform((fault) => [fault])]);
 
 const ENDING = /\.ndjson(\.gz)?$/;
@@ -51,7 +51,7 @@ function readText(path: string): string {
   throw new Error(`Failed to add ${path}: it holds a path of this machine, below ${found}. Please leave this record out.`);
 }
 
-/** Reads new run records for the regression corpus from a folder. `aisbf-check score --records` writes them, as do tests with AISBF_CHECK_RECORDS. */
+/** Reads new run records for the regression corpus from a folder. `score --records` writes them, as do tests with AISBF_CHECK_RECORDS. */
 export function recordsIn(folder: string, wantedOf: (record: string) => Wanted | undefined): readonly StoredRecord[] {
   const files = readdirSync(folder);
   const records = files.filter((file) => ENDING.test(file));

@@ -5,9 +5,9 @@ import { countBy, sortBy } from 'es-toolkit';
 import { z } from 'zod';
 import { allFaults } from '../../packages/lab/src/faults/registry.js';
 import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
-import { isAllowed } from '../score/allowance.js';
 import type { Executed } from '../../tests/incident/support/project.js';
 import { walkThrough } from '../../tests/incident/walk-through.js';
+import { isAllowed } from '../score/allowance.js';
 import { unmetByGate, whyGateMayPass } from './green-gates.js';
 
 interface Options {

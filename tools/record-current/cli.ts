@@ -4,12 +4,12 @@ import { Command } from 'commander';
 import { sortBy } from 'es-toolkit';
 import { z } from 'zod';
 import { chooseById } from '../../packages/lab/src/support/choose-by-id.js';
-import { drainQueue, isSlowFault, scoreInReusedLab } from '../score/run-score.js';
 import { ReusableLab } from '../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { judgeText } from '../corpus/judge-text.js';
 import { recordsIn } from '../corpus/new-records.js';
 import { readPack, writePack } from '../corpus/store.js';
 import type { Expectation, StoredRecord } from '../corpus/stored.js';
+import { drainQueue, isSlowFault, scoreInReusedLab } from '../score/run-score.js';
 import { CURRENT_PACK, type PlannedRecord, plannedRecords, SCORE_OPTIONS } from './plan.js';
 import { recordWithReadmeFile } from './readme-run.js';
 

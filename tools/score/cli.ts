@@ -1,29 +1,27 @@
-import process from 'node:process';
-import type { CommandKit } from 'aisbf-check/commands';
-import type { Command } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
+import { failureOf } from '../../packages/aisbf-check/src/cli/process/failure.js';
 import { refuseWindows } from '../../packages/lab/src/support/refuse-windows.js';
-import type { ScoreCommandOptions } from './modes/faults.js';
+import { type ScoreCommandOptions, score } from './modes/faults.js';
+import { scoreHarm } from './modes/harm.js';
+import { scoreVariations } from './modes/variations.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
 const DIAGNOSIS_ONLY_OPTIONS = ['drawnSizes', 'healthy', 'draws', 'otherClients', 'completions', 'withoutSignature'];
 const FAULT_ONLY_OPTIONS = ['release', 'repair', 'oneTarget', 'harm', ...DIAGNOSIS_ONLY_OPTIONS];
 
-async function scorerFor({ harm, variations }: ScoreCommandOptions) {
-  if (harm) return (await import('./modes/harm.js')).scoreHarm;
-  return variations ? (await import('./modes/variations.js')).scoreVariations : (await import('./modes/faults.js')).score;
+function toCount(text: string): number {
+  const count = Number(text);
+  if (!Number.isInteger(count) || count < 0) throw new InvalidArgumentError('enter a whole number.');
+  return count;
 }
 
-export function scoreCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {
-  const toCount = (text: string): number => {
-    const count = Number(text);
-    if (!Number.isInteger(count) || count < 0) throw new InvalidArgumentError('enter a whole number.');
-    return count;
-  };
-  const variationOption = (flags: string, text: string) =>
-    new Option(flags, text).implies({ variations: true }).conflicts(FAULT_ONLY_OPTIONS);
-  return new Command('score')
+const variationOption = (flags: string, text: string) =>
+  new Option(flags, text).implies({ variations: true }).conflicts(FAULT_ONLY_OPTIONS);
+
+function parseOptions(args: readonly string[]): ScoreCommandOptions {
+  return new Command('node tools/run.mjs score')
     .description('inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives')
     .addOption(new Option('--engine <engine>', 'what the labs run on').choices(['native', 'docker']).default('native'))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
@@ -61,10 +59,23 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .addOption(variationOption('--judge-only', 'start no lab: judge the records of variations in --records again'))
     .addOption(variationOption('--repeat-wrong', 'run the variations again whose records are judged wrongly').conflicts('judgeOnly'))
     .option('--json', 'print one JSON document on stdout instead of the table')
-    .action(async (options: ScoreCommandOptions) => {
-      const startsLabs = options.withoutSignature === undefined && options.judgeOnly !== true;
-      if (startsLabs) refuseWindows();
-      const score = await scorerFor(options);
-      process.exitCode = await score(options, io);
-    });
+    .option('--debug', 'print the stack of a crash')
+    .exitOverride()
+    .parse(args, { from: 'user' })
+    .opts<ScoreCommandOptions>();
+}
+
+/** Measures the diagnosis on the lab's faults and variations. Errors end it with the exit codes of `aisbf-check`. */
+export async function main(args: readonly string[]): Promise<number> {
+  try {
+    const options = parseOptions(args);
+    const startsLabs = options.withoutSignature === undefined && options.judgeOnly !== true;
+    if (startsLabs) refuseWindows();
+    if (options.harm) return await scoreHarm(options);
+    return await (options.variations ? scoreVariations(options) : score(options));
+  } catch (error) {
+    const { text, exitCode } = failureOf(error, args.includes('--debug'));
+    process.stderr.write(text);
+    return exitCode;
+  }
 }

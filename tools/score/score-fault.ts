@@ -1,10 +1,10 @@
-import { diagnoseLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { omitUndefined } from '../../packages/lab/src/support/omit-undefined.js';
 import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
 import type { FaultCase, FaultOutcome } from './case.js';
+import { diagnoseLab } from './diagnose-lab.js';
 import { judgeFault } from './judge-fault.js';
 import type { ScoreOptions } from './plan.js';
 import { storeFault } from './stored-faults.js';

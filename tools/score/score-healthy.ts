@@ -1,9 +1,9 @@
 import type { Document } from 'aisbf-check/runs';
-import { type DiagnoseOptions, diagnoseLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { suspect } from '../../packages/lab/src/faults/expect.js';
 import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
 import type { HealthyCase, HealthyOutcome } from './case.js';
+import { type DiagnoseOptions, diagnoseLab } from './diagnose-lab.js';
 
 const MISSING_USER_SUSPECT = suspect.setting('identities');
 

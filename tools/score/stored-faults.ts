@@ -46,7 +46,7 @@ export async function* readStoredFaults(folder: string): AsyncIterable<StoredFau
   const names = files.filter((file) => file.endsWith(EXPECTED_SUFFIX)).toSorted();
   if (names.length === 0)
     throw new LabUsageError(
-      `Failed to read run records: ${folder} holds none. Please write them with \`aisbf-check score --records ${folder}\`.`,
+      `Failed to read run records: ${folder} holds none. Please write them with \`node tools/run.mjs score --records ${folder}\`.`,
     );
   for (const name of names) {
     const recordFile = `${name.slice(0, -EXPECTED_SUFFIX.length)}.ndjson`;

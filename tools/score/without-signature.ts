@@ -1,4 +1,5 @@
-import { allChecks, allRules, assess, type Finding } from 'aisbf-check/runs';
+import { allChecks, assess, type Finding } from 'aisbf-check/runs';
+import { allRules } from '../../packages/aisbf-check/src/diagnose/rules/registry.js';
 import { type JudgedComponent, scoreBlamedComponents } from './judge-component.js';
 import { readStoredFaults, type StoredFault } from './stored-faults.js';
 

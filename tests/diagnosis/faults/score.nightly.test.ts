@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 
-const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
+const tool = fileURLToPath(new URL('../../../tools/run.mjs', import.meta.url));
 const score = (...words: readonly string[]) =>
   execa(process.execPath, [tool, 'score', ...words], { reject: false, env: { NO_COLOR: '1' } });
 
-describe('aisbf-check score', () => {
+describe('node tools/run.mjs score', () => {
   it('scores a fault as JSON, and scores the record again without the rules for that fault', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'score-'));
     const { stdout, stderr, exitCode } = await score(

@@ -6,7 +6,7 @@ import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';
 
-// `aisbf-check score --engine docker` runs the whole catalogue.
+// `tools/score --engine docker` runs the whole catalogue.
 describeDocker('faults that only containers can have', () => {
   let lab: Lab;
   beforeAll(async () => {

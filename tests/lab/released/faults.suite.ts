@@ -13,7 +13,7 @@ const summarize = ({ findings, exitCode }: Document): unknown => ({
   exitCode,
 });
 
-// `aisbf-check score --node-kind real` runs the whole catalogue.
+// `tools/score --node-kind real` runs the whole catalogue.
 describe('faults on released nodes', () => {
   let lab: Lab;
   beforeAll(async () => {

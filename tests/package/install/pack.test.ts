@@ -104,7 +104,6 @@ test('the core package stays within its size limits', async () => {
 
 test.each([
   ['lab', 'aisbf-check-lab'],
-  ['score', 'aisbf-check-lab'],
   ['history', 'aisbf-check-nightly'],
 ])('%s without its packages says how to add them from a clone, before any probe', async (command, missing) => {
   const { stdout, stderr, exitCode } = await inProject('aisbf-check', ...command.split(' '));

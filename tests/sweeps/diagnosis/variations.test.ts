@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { brokenVerdictRules } from '../../../tools/corpus/verdict-rules.js';
 import { SEED } from '../../support/seed.js';
 
-const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
+const tool = fileURLToPath(new URL('../../../tools/run.mjs', import.meta.url));
 
 /** This variation needs the nginx that `npm run setup -- --balancers` unpacks. */
 const ids = ['nginx-keepalive'];

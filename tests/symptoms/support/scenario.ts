@@ -31,7 +31,7 @@ function forNodeKind(scenario: Scenario): Scenario {
 
 export async function loadScenario(file: string) {
   const scenario = forNodeKind(await readScenario(join(import.meta.dirname, '../../../fixtures/scenarios', file)));
-  // The scenario's other faults are in the catalogue, which `aisbf-check score` runs.
+  // The scenario's other faults are in the catalogue, which `tools/score` runs.
   const [faultName] = scenario.fault;
   assert(faultName !== undefined && typeof scenario.cluster === 'object');
   const failedSpecs = scenario.fails.flatMap(({ spec, on, because }) =>

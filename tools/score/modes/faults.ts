@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism, freemem } from 'node:os';
-import type { Io } from 'aisbf-check/commands';
+import { env, stderr, stdout } from 'node:process';
 import { onInterrupt, plural, takesColor } from 'aisbf-check/commands';
 import type { EngineName, NodeKindName } from '../../../packages/lab/src/model/lab-options.js';
 import { omitUndefined } from '../../../packages/lab/src/support/omit-undefined.js';
@@ -57,7 +57,7 @@ export function concurrentLabCount({ engine, nodeKind }: ScoreCommandOptions): n
   return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_MEMORY_BYTES[nodeKind])));
 }
 
-function createProgressPrinter({ stderr }: Io): ScoreProgress {
+function createProgressPrinter(): ScoreProgress {
   const counts = { done: 0, total: 0 };
   const printCase = (passed: boolean, text: string): void => {
     counts.done += 1;
@@ -83,7 +83,7 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
  * Each stored run in the folder is diagnosed again, without the rules that recognise the run's fault.
  * @returns 0 if the required share of faults was still located, otherwise 1
  */
-async function scoreStoredRuns(folder: string, { json }: ScoreCommandOptions, { stdout }: Io): Promise<number> {
+async function scoreStoredRuns(folder: string, { json }: ScoreCommandOptions): Promise<number> {
   const outcomes: UnforeseenOutcome[] = [];
   for await (const outcome of scoreWithMatchingRulesDisabled(folder)) outcomes.push(outcome);
   const totals = unforeseenTotals(outcomes);
@@ -115,16 +115,16 @@ export function scorePlanOf(options: ScoreCommandOptions): ScoreOptions {
 }
 
 /** @returns 1 if more cases were missed than allowed. A miss is a fault that was diagnosed wrongly, or a healthy lab with a finding */
-export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
-  if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
+export async function score(options: ScoreCommandOptions): Promise<number> {
+  if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options);
   const plan = scorePlanOf(options);
   const { seed } = plan;
-  io.stderr.write(`score: seed ${seed}, at most ${plural(plan.jobs, 'lab')} at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
-  using interrupt = onInterrupt(io.stderr);
-  const result = await runScore(plan, createProgressPrinter(io), interrupt.signal);
+  stderr.write(`score: seed ${seed}, at most ${plural(plan.jobs, 'lab')} at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
+  using interrupt = onInterrupt(stderr);
+  const result = await runScore(plan, createProgressPrinter(), interrupt.signal);
   const { engine, nodeKind } = plan;
   const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: scoreTotals(result), ...result };
-  io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(io.stdout, io.env)));
+  stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(stdout, env)));
   const finished = interrupt.signal.aborted === false;
   const missedFaults = result.faults.filter((outcome) => !isFaultCasePassed(outcome)).map((fault) => ({ fault }));
   const falseAlarms = result.healthy.filter((outcome) => !isHealthyCasePassed(outcome)).map(() => ({}));

@@ -1,11 +1,12 @@
-import { type Io, onInterrupt, plural } from 'aisbf-check/commands';
+import { stderr, stdout } from 'node:process';
+import { onInterrupt, plural } from 'aisbf-check/commands';
 import { knownFaults } from '../../../packages/lab/src/faults/registry.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { isAllowed } from '../allowance.js';
 import { caseName, type FaultCase } from '../case.js';
 import { type Harm, harmLabOptions, measureHarm } from '../harm.js';
 import { faultCases } from '../plan.js';
 import { drainQueue, labOptions } from '../run-score.js';
-import { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
 import { type ScoreCommandOptions, scorePlanOf } from './faults.js';
 
 interface HarmOutcome extends FaultCase, Partial<Harm> {
@@ -26,7 +27,7 @@ function lineOf(outcome: HarmOutcome): string {
 }
 
 /** Implements `--harm`. @returns 1 if more cases than allowed did not run, or took a working route down */
-export async function scoreHarm(options: ScoreCommandOptions, { stdout, stderr }: Io): Promise<number> {
+export async function scoreHarm(options: ScoreCommandOptions): Promise<number> {
   const plan = scorePlanOf(options);
   const queue = [...faultCases(plan)];
   const total = queue.length;

@@ -1,14 +1,9 @@
 import { randomInt } from 'node:crypto';
-import { type Io, onInterrupt } from 'aisbf-check/commands';
+import { stderr, stdout } from 'node:process';
+import { onInterrupt } from 'aisbf-check/commands';
 import { LabUsageError } from '../../../packages/lab/src/support/errors.js';
 import { isAllowed } from '../allowance.js';
-import {
-  notRunVariationOutcome,
-  outcomeText,
-  type VariationOutcome,
-  variationsText,
-  variationTotals,
-} from '../variations/outcome.js';
+import { notRunVariationOutcome, outcomeText, type VariationOutcome, variationsText, variationTotals } from '../variations/outcome.js';
 import { type VariationCase, type VariationPlan, variationCases } from '../variations/plan.js';
 import { runCases } from '../variations/run-cases.js';
 import { StoredCases } from '../variations/stored-cases.js';
@@ -50,7 +45,7 @@ function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | und
  * Implements `score --variations`. A case whose run is already stored is evaluated from that record, and the others run in labs.
  * @returns 0 if every planned case has ended, and no more were missed than allowed, otherwise 1
  */
-export async function scoreVariations(options: ScoreCommandOptions, { stdout, stderr }: Io): Promise<number> {
+export async function scoreVariations(options: ScoreCommandOptions): Promise<number> {
   const storedCases = options.records === undefined ? undefined : new StoredCases(options.records);
   const storedPlan = await storedCases?.plan();
   const plan = buildPlan(options, storedPlan);

@@ -4,13 +4,13 @@ import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/model/lab.js';
-import { applyVariation } from '../../../packages/lab/src/variations/apply-variation.js';
-import { watchRoutes } from '../../../packages/lab/src/variations/proofs/application.js';
-import { findVariation } from '../../../packages/lab/src/variations/registry.js';
 import type { ReusableLab } from '../../../packages/lab/src/uses/reproduce/reusable-lab.js';
+import { applyVariation } from '../../../packages/lab/src/variations/apply-variation.js';
+import { findVariation } from '../../../packages/lab/src/variations/registry.js';
 import { notRunVariationOutcome, scoreVariationDiagnosis, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
 import type { StoredCases } from './stored-cases.js';
+import { watchRoutes } from './watch-routes.js';
 
 const EXIT_INCONCLUSIVE = 2;
 

@@ -44,7 +44,6 @@ const SUBCOMMANDS = [
   'nightly',
   'replay',
   'reproduce',
-  'score',
   'watch',
   '--help',
   '--version',

@@ -4,15 +4,9 @@ import { allEngines } from '../engines/engines.js';
 import { drillCommand } from './drill.js';
 import { labCommand } from './lab.js';
 import { reproduceCommand } from './reproduce.js';
-import { scoreCommand } from '../../../../tools/score/cli.js';
 
 /** The commands that this package adds to `aisbf-check`. */
-export const commands = (kit: CommandKit): readonly Command[] => [
-  labCommand(kit),
-  drillCommand(kit),
-  reproduceCommand(kit),
-  scoreCommand(kit),
-];
+export const commands = (kit: CommandKit): readonly Command[] => [labCommand(kit), drillCommand(kit), reproduceCommand(kit)];
 
 /** The lines that the lab adds to the report of `aisbf-check doctor`. */
 export const examine = async (): Promise<readonly Complaint[]> =>

@@ -22,7 +22,7 @@ The setup runs in a clone, as root. It unpacks Debian's nginx, HAProxy, Apache, 
 native engine and three nodes or more. Each balancer starts from an example of its own documentation. The lab adds a header that names the upstream, and
 closes idle connections before the nodes do. ProxySQL is in neither distribution: a fake has its locking of connections and nothing else.
 
-Some variations have a range of values, such as a delay. \`lab\` takes the middle of each range, and \`score\` draws a value. Some faults use a component that a
+Some variations have a range of values, such as a delay. \`lab\` takes the middle of each range. Some faults use a component that a
 variation replaces, such as the lab's own balancer; \`lab\` refuses those pairs. Only fake nodes can have a variation that is marked (fake).`;
 
 const labelOf = ({ id, fakeOnly }: Variation): string => (fakeOnly ? `\`${id}\` (fake)` : `\`${id}\``);

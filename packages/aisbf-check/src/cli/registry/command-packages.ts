@@ -13,7 +13,6 @@ const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     lab: 'start a cluster on this machine, with faults; run a command in it',
     drill: 'rehearse outages in a lab of your AISBF files: which routes survive',
     reproduce: 'rebuild a recorded failure on this machine and write a test; with --config, one that runs on your own AISBF files',
-    score: 'inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives',
   },
   'aisbf-check-nightly': {
     fleet: 'diagnose many clusters: one table, with clusters grouped by cause',

@@ -3,9 +3,9 @@ import { routeFiles } from '../../generated-files/build-setup.js';
 import type { Lab } from '../../model/lab.js';
 import type { LabOptions } from '../../model/lab-options.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
-import { ReusableLab } from './reusable-lab.js';
 import { faultName, possibleFaults } from './candidates.js';
 import type { RecordedResults } from './recorded-findings.js';
+import { ReusableLab } from './reusable-lab.js';
 import { type Attempt, runTrial, type TrialSetup } from './trial.js';
 
 /** All that a search needs of a lab. */

@@ -28,14 +28,14 @@ export async function sendAsApplication({ url, host, tls }: Address, path: strin
 
 export const uniqueChatBody = (model: string) => ({ model, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] });
 
-function callRoute(lab: Lab, address: Address, { model, identities }: SpecRoute): Promise<Reply> {
+export function callRoute(lab: Lab, address: Address, { model, identities }: SpecRoute): Promise<Reply> {
   const caller = identityOf(lab.spec, identities[0] ?? '');
   const path = caller.username === undefined ? CHAT_PATH : `/api/u/${caller.username}/chat/completions`;
   // The lab writes a model as `rotation:x`, but the API expects `rotation/x`.
   return sendAsApplication(address, path, { token: lab.token(caller.id), json: uniqueChatBody(model.replace(':', '/')) });
 }
 
-const isAnswer = ({ status, text }: Reply): boolean => status === 200 && text.includes('"choices"');
+export const isAnswer = ({ status, text }: Reply): boolean => status === 200 && text.includes('"choices"');
 
 export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
   const failing: string[] = [];
@@ -44,31 +44,4 @@ export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
     if (!isAnswer(reply)) failing.push(`${route.id} gets ${summarizeReply(reply)}`);
   }
   return failing;
-}
-
-/** The lab's providers name themselves in their text, unless a dialect leaves it empty. */
-const providerOf = ({ text }: Reply): string => /hello from (\S+)/.exec(text)?.[1] ?? 'a provider';
-
-/**
- * Calls each route, and returns a function that calls them again and describes those that no longer reach the same provider.
- * The chats go straight to a node, and its own 429 does not count, because the run and this application share their address and tokens.
- */
-export async function watchRoutes(lab: Lab): Promise<() => Promise<readonly string[]>> {
-  const [node] = lab.nodes;
-  const address = node === undefined ? clusterEntryAddress(lab) : { url: `http://${node.own.host}:${node.own.port}` };
-  const providersBefore = new Map<SpecRoute, string>();
-  for (const route of lab.spec.routes) {
-    const reply = await callRoute(lab, address, route);
-    if (isAnswer(reply)) providersBefore.set(route, providerOf(reply));
-  }
-  return async () => {
-    const changes: string[] = [];
-    for (const [route, before] of providersBefore) {
-      const reply = await callRoute(lab, address, route);
-      const after = isAnswer(reply) ? providerOf(reply) : summarizeReply(reply);
-      if (after !== before && reply.status !== 429)
-        changes.push(`"${route.id}" reached ${before} before the run, and gets ${after} after it`);
-    }
-    return changes;
-  };
 }
