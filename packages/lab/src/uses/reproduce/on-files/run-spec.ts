@@ -70,8 +70,6 @@ async function runOnEachMember(lab: Lab, name: string) {
   }
 }
 
-const nothingRan = (name: string): string => `No test of the spec "${name}" ran.`;
-
 const linesOf = (failed: readonly JudgedCase[]): readonly string[] =>
   Object.values(groupBy(failed, ({ test, result: { code, data } }) => `${test.part} ${code} ${data.line} ${data.column}`)).map(
     (alike) => `on ${uniq(alike.map(placeOf)).join(', ')}: ${alike[0]?.result.reason}`,
@@ -80,19 +78,13 @@ const linesOf = (failed: readonly JudgedCase[]): readonly string[] =>
 /** Returns a line for each kind of failure, with the places that had it. */
 export const failureLines = (tests: readonly JudgedCase[]): readonly string[] => linesOf(tests.filter(didNotPass));
 
-/** Runs one spec of a lab as {@link runSpec} does, and returns a line for each of its tests that did not pass. */
-export async function failuresOfSpec(lab: Lab, name: string): Promise<readonly string[]> {
-  const { tests, failed } = await runOnEachMember(lab, name);
-  return tests.length === 0 ? [nothingRan(name)] : failed.map((judged) => `${placeOf(judged)}: ${judged.result.reason}`);
-}
-
 /**
  * Runs one spec of a lab that was started with the options of `labOnFiles`. If members of a rotation take turns, it repeats the spec
  * until each of them has received it.
  */
 export async function runSpec(lab: Lab, name: string): Promise<SpecResult> {
   const { tests, failed, calls, missed } = await runOnEachMember(lab, name);
-  if (tests.length === 0) return { status: 'failed', report: nothingRan(name) };
+  if (tests.length === 0) return { status: 'failed', report: `No test of the spec "${name}" ran.` };
   const failures = linesOf(failed);
   const stubs = (lab.spec.config?.standIns ?? []).filter(({ provider }) => calls.some((call) => call.provider === provider));
   const untested = uniq(missed.map(({ provider, model }) => `"${provider}/${model}", because the nodes never gave it a turn`));
