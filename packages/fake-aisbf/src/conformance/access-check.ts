@@ -4,7 +4,7 @@ import type { Release } from './releases.js';
 /**
  * The result of the access check, which sends `GET /health` with the given global token. Only the result `open` lets that comparison start.
  */
-export type Door =
+export type Access =
   /** The token was accepted, or the response is unexpected in a way that the comparison will report. */
   | 'open'
   /** The node does not know the token. */
@@ -19,8 +19,8 @@ export type Door =
   /** The server does not look like an AISBF node. */
   | 'no-node';
 
-/** Classifies the reply to the access check. This function and its type keep their names, because releases have exported them. */
-export function doorOf(reply: Reply, releases: readonly Release[]): Door {
+/** Classifies the reply to the access check. */
+export function classifyAccess(reply: Reply, releases: readonly Release[]): Access {
   const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === statusAndBody(reply));
   if (matchesRecorded('health-global')) return 'open';
   if (matchesRecorded('health-stranger')) return 'token-unknown';

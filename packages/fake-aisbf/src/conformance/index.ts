@@ -1,6 +1,6 @@
 // The conformance tests send read-only requests to a node, and compare its responses with those recorded from AISBF releases.
 
-export { type Door, doorOf } from './access-check.js';
+export { type Access, classifyAccess } from './access-check.js';
 export type { Reply } from './behaviour.js';
 export { type Node, responseOf } from './node-client.js';
 export { behaviours } from './registry.js';

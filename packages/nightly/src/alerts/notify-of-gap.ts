@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Io, RunCommandOptions } from 'aisbf-check/commands';
 import { displayPath } from 'aisbf-check/commands';
 import type { Document } from 'aisbf-check/runs';
-import { headlineOf, type LocalNotify, listedMistakes, notifySecrets, Redactor, type TimeLimit } from 'aisbf-check/runs';
+import { headlineOf, type LocalNotify, notifySecrets, Redactor, shareableMistakes, type TimeLimit } from 'aisbf-check/runs';
 import { filterOptionsOf } from '../commands/filter-options.js';
 import { coversPermissions } from '../history/episodes.js';
 import type { TestingGap } from '../history/gap-table.js';
@@ -22,7 +22,7 @@ const MAX_REASON_LENGTH = 1_000;
 
 export const obstacleOfError = (error: unknown): Obstacle => ({
   title: 'Could not run the specs and checks',
-  firstCheck: listedMistakes(error),
+  firstCheck: shareableMistakes(error),
 });
 
 export function obstacleOfRun(document: Document): Obstacle | undefined {

@@ -1,5 +1,5 @@
 import type { Release, Reply } from 'fake-aisbf/conformance';
-import { type Door, doorOf, type Node, responseOf } from 'fake-aisbf/conformance';
+import { type Access, classifyAccess, type Node, responseOf } from 'fake-aisbf/conformance';
 import type { ErrorClass } from '../../model/observation.js';
 import { oneLine } from '../../report/one-line.js';
 import { classifyHttpError } from '../../runner/transports/http/classify-http.js';
@@ -52,7 +52,7 @@ const MAX_QUOTE_LENGTH = 160;
 
 const quoteReply = ({ status, text }: Reply): string => oneLine(`${status} ${text}`, MAX_QUOTE_LENGTH);
 
-const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => Advice>> = {
+const ADVICE_BY_REPLY: Readonly<Record<Exclude<Access, 'open'>, (reply: Reply) => Advice>> = {
   'token-unknown': (reply) => [
     `it does not know the token: ${quoteReply(reply)}`,
     "give one of the tokens that its aisbf.json lists; a user's token from the dashboard belongs in --user-token",
@@ -80,7 +80,7 @@ export async function findAccessProblem(node: Node, releases: readonly Release[]
   const errorMessage = ([why, please]: Advice): string => `Failed to verify ${node.url}: ${why}. Please ${please}.`;
   try {
     const reply = await responseOf(node, { as: 'global', path: '/health' });
-    const replyKind = doorOf(reply, releases);
+    const replyKind = classifyAccess(reply, releases);
     return replyKind === 'open' ? undefined : errorMessage(ADVICE_BY_REPLY[replyKind](reply));
   } catch (error) {
     return error instanceof ProxyError ? error.message : errorMessage(adviceForError(error));
