@@ -83,7 +83,7 @@ test('a session that is closed early, as after a crash of the run, removes its r
   await using server = await httpServer(() => undefined);
   const cluster = clusterAt(server.url);
   const run = { seed: 'seed', at: new Date().toISOString(), cluster };
-  const session = new Session(cluster, new AbortController().signal, () => undefined, 'test', [], false, run);
+  const session = new Session(cluster, new AbortController().signal, () => undefined, 'test', false, run);
   const batch = sendBatch(session, [bracketOf([get(node('n1'), '/health')])]);
   await expect.poll(() => server.requests).toHaveLength(1);
   session.loadMonitor.close();
