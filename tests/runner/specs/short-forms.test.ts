@@ -36,7 +36,9 @@ test('routes and consistency items are listed as specs, keep their test ids, and
     { name: 'consistency region', line: 19, failed: ['consistency/n3/-/-/-/region at 22'] },
   ]);
   expect(document.exitCode).toBe(1);
-  expect(renderJUnit(view, document)).toMatch(/<testcase classname="consistency" name="consistency\/n3[^>]*aisbf-check\.yaml" line="22"/);
+  expect(renderJUnit({ view, document, causes: new Map() })).toMatch(
+    /<testcase classname="consistency" name="consistency\/n3[^>]*aisbf-check\.yaml" line="22"/,
+  );
 });
 
 test('selecting a short form by name runs only its tests', async () => {

@@ -4,7 +4,7 @@ import { startFakeAisbf } from 'fake-aisbf';
 import { describe, expect, test } from 'vitest';
 import { findDefinition } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { QUICK_FINDINGS } from '../../../packages/aisbf-check/src/diagnose/policy/quick-findings.js';
-import { junitReporter, renderJUnit } from '../../../packages/aisbf-check/src/report/junit.js';
+import { junitReporter } from '../../../packages/aisbf-check/src/report/junit.js';
 import { renderShort } from '../../../packages/aisbf-check/src/report/short.js';
 import { type RunChecksOptions, runChecks, subjectOf } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { requiredChecks } from '../../../packages/aisbf-check/src/verdict/required-checks.js';
@@ -25,7 +25,6 @@ async function run(specs: string, [page, otherPage = page]: readonly object[], c
   const { document, view } = result;
   const junit = junitReporter.render(result);
   expect(/<(failure|error) /.test(junit), 'JUnit is red exactly if the exit code is').toBe(document.exitCode !== 0);
-  expect(renderJUnit(view, document)).toBe(junit);
   const failing = document.findings.filter(({ waived, severity }) => waived === null && severity !== 'warning');
   return {
     ...document,

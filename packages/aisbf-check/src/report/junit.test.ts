@@ -47,7 +47,7 @@ const document = buildDocument(
   },
   { checks: [aCheck('node-health'), aCheck('shared-cache')], record: null },
 );
-const xml = renderJUnit(view, document);
+const xml = renderJUnit({ view, document, causes: new Map() });
 
 test('each test case is named by its id, in the suite of its check', () => {
   const [, ...suites] = parse(xml).testsuite;
@@ -85,6 +85,11 @@ test('each finding is a failed test case of the first suite, a waived one is ski
     expect(text).toContain(said);
   expect(waived).toMatchObject({ name: 'n1 is slow', skipped: { message: 'waived until 2030-01-01: old disk (http://t/1)' } });
   expect(waived).not.toHaveProperty('failure');
+});
+
+test('the suite of findings has only the verdict and the exit code as properties', () => {
+  const [findings] = parse(xml).testsuite;
+  expect(findings?.properties.property.map(({ name }) => name)).toEqual(['verdict', 'exitCode']);
 });
 
 test('a check that is not applicable is reported with its reason', () => {

@@ -2,8 +2,6 @@ import type { TestCase, TestSuite } from 'junit-report-builder';
 import type { Comparison } from '../changes/against/comparison.js';
 import { differenceText } from '../changes/against/differences.js';
 import { acceptLine } from '../cluster-file/acceptances.js';
-import { diagnoseFully } from '../diagnose/diagnose.js';
-import { findingsByCase } from '../diagnose/diagnosis.js';
 import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
@@ -163,24 +161,16 @@ function fillInconclusive(suite: TestSuite, document: Document): void {
     .error(headline.text, 'inconclusive', cdataText(headline.text));
 }
 
-function causesOf(view: RunView, { findings }: Document): Assessment['causes'] {
-  const mayExcuseCases = findings.some(({ waived, severity }) => waived !== null || severity === 'warning');
-  return findingsByCase(mayExcuseCases ? diagnoseFully(view, new Date(view.record.started.at)).causes : []);
-}
-
 /**
  * Renders the run as JUnit XML. The first suite, `findings`, has a failed test case for each finding, so that root causes come first. Each check
  * follows as a suite whose test cases are named by their ids. An inconclusive test case becomes an error. A check that is not applicable becomes an
  * empty suite with the reason as a property. What does not fail the run is skipped, so the file is green exactly if the exit code is 0.
  */
-export function renderJUnit(view: RunView, document: Document, causes = causesOf(view, document)): string {
+export function renderJUnit({ view, document, causes }: Assessment): string {
   const tolerated = new Tolerated({ document, causes });
   const report = newJUnit().name(`aisbf-check ${document.cluster}`);
   const findingsSuite = report.testSuite().name('findings');
   findingsSuite.property('verdict', document.verdict).property('exitCode', String(document.exitCode));
-  // Earlier versions wrote findings only as properties, and some pipelines still read those.
-  for (const { id, title, severity, waived } of document.findings)
-    findingsSuite.property(id, `${waived === null ? severity : 'waived'}: ${title}`);
   for (const finding of document.findings) fillFinding(findingsSuite.testCase(), finding, document, tolerated.finding(finding));
   fillInconclusive(findingsSuite, document);
   if (document.comparison !== undefined) fillComparison(report.testSuite().name('comparison'), document.comparison);
@@ -206,5 +196,5 @@ export const junitReporter = {
   title: 'JUnit report',
   writesTo: { file: 'reports/junit.xml' },
   signature: /<testsuites name="aisbf-check [^>]*>\s*<testsuite name="findings"/,
-  render: ({ view, document, causes }) => renderJUnit(view, document, causes),
+  render: renderJUnit,
 } satisfies Reporter;
