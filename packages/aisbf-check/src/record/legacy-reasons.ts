@@ -1,6 +1,6 @@
 import type { DeclarationName } from '../engine/declare.js';
 
-// Older run records and JSON documents, and users' custom checks, give only a sentence as the reason why something was skipped. This file
+// Older run records and users' custom checks give only a sentence as the reason why something was skipped. This file
 // recovers from that sentence what newer data holds in typed fields. The wording here is frozen: it must not follow today's messages.
 
 /** The example line that a reason quoted for each setting of the cluster file. The first match counts. */
@@ -42,8 +42,6 @@ interface LegacyReason {
   readonly asksForLine: boolean;
   /** True if the reason quotes the line of a known setting, or names the option `--allow`. */
   readonly hasRemedy: boolean;
-  /** True if the reason is nothing but a command-line option. */
-  readonly isOption: boolean;
 }
 
 /** Reads a reason that comes without typed fields. Call it only if they are absent. */
@@ -53,6 +51,5 @@ export function readLegacyReason(reason: string): LegacyReason {
     setting,
     asksForLine: /; (add|declare) /.test(reason),
     hasRemedy: setting !== undefined || reason.includes('--allow '),
-    isOption: reason.startsWith('--'),
   };
 }

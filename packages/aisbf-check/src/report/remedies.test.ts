@@ -64,29 +64,12 @@ describe('a skipped test case', () => {
 describe('the headline', () => {
   const skipped = { ...judged({ check: ID, node: 'n1' }, 'not-evaluated', ''), result: skippedForMissingSetting('redis', 'no Redis') };
   const document = documentOf(runRequiring('node-health', builtIn(), [skipped]));
-  const { coverage, checks } = document;
+  const { coverage } = document;
 
   it('takes the remedy of an untested area from its field', () => {
     const notCovered = [{ area: 'cache', declare: 'reworded', example: 'reworded', remedy: 'redis:', setting: 'redis' }];
     expect(headlineOf({ ...document, coverage: { ...coverage, notCovered } })?.text).toContain(
       'Not tested: cache (add "redis" to the cluster file).',
     );
-  });
-
-  it('is the same for an older document, which has only the sentences', () => {
-    const older: Document = {
-      ...document,
-      checks: checks.map(({ hasRemedy: _, ...summary }) => summary),
-      coverage: {
-        ...coverage,
-        // Older versions wrote a colon in the models of their examples.
-        notCovered: coverage.notCovered.map(({ remedy: _, setting: _setting, ...gap }) => ({
-          ...gap,
-          example: gap.example.replace('autoselect/', 'autoselect:'),
-        })),
-      },
-    };
-    expect(headlineOf(older)?.text).toMatch(/add "mysql" to the cluster file.*add --allow spends/);
-    expect(headlineOf(older)).toEqual(headlineOf(document));
   });
 });
