@@ -71,7 +71,9 @@ function withWrongRotations(setup: NodeSetup): NodeSetup {
 describe('one spec of each kind', () => {
   test('passes in a healthy lab, with one remark on the path with which embeddings are passed on', async () => {
     const { results, document } = await runSpecs();
-    expect(document.remarks?.filter((remark) => /embeddings, AISBF \S+ appends .* at \/v1\/v1$/.test(remark))).toHaveLength(1);
+    expect(
+      document.remarks?.filter((remark) => /embeddings, AISBF \S+ appends .* at \/v1\/v1\. A lab's providers/.test(remark)),
+    ).toHaveLength(1);
     expect(new Set(results.map(({ spec }) => spec)).size).toBe(14);
     expect(healthyDifferences(results)).toEqual([]);
   });

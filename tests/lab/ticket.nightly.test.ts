@@ -71,7 +71,7 @@ test('a token works on one endpoint only: red on the path of the ticket, also in
   expect(await right.record()).toMatchObject({ exitCode: 0 });
 });
 
-test('the cache returns an old answer: red with redis, a remark without it, and green after the cache is cleared', async () => {
+test('the cache returns an old answer: red with redis, not tested without it, and green after the cache is cleared', async () => {
   await using project = await projectOf('/api/v1', 'ops', REDIS);
   await using withoutRedis = await projectOf('/api/v1', 'ops');
   await lab.upstreams.script([{ text: 'Within 14 days.' }]);
@@ -83,10 +83,12 @@ test('the cache returns an old answer: red with redis, a remark without it, and 
   expect(await project.record()).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/^ERROR +The cache returns an old response/) });
   const { exitCode, stdout } = await withoutRedis.record();
   expect(exitCode).toBe(0);
-  expect(stdout.replace(/\s+/g, ' ')).toContain('bypassed the response cache, which may hold an old response: add "redis"');
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/Not tested: [^.]*\bcache\b/);
 
   await lab.redis.command('FLUSHALL');
-  expect(await project.record()).toMatchObject({ exitCode: 0, stdout: expect.not.stringContaining('bypassed') });
+  const cleared = await project.record();
+  expect(cleared.exitCode).toBe(0);
+  expect(cleared.stdout.replace(/\s+/g, ' ')).not.toContain('cached responses to');
 });
 
 test('reproduce points from the ticket itself to the guide', async () => {

@@ -10,14 +10,13 @@ import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
 import { ownLocksOf } from '../diagnose/facts/own-locks.js';
 import { undeclaredUserLocksOf } from '../diagnose/facts/provider-locks.js';
 import { joinAllNames, joinNamesShort } from '../diagnose/phrases/suspect-names.js';
-import { mapByKnownKey } from '../judge/result-queries.js';
+import { isPassedCase, mapByKnownKey } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from '../model/plural.js';
-import { remarkOnBypassedCache } from './bypassed-cache.js';
 import { remarksOnCooldowns } from './cooldown-remarks.js';
 import { remarkOnSpelling } from './respelt-models.js';
 import { remarkOnUnknownRelease } from './unknown-release.js';
@@ -50,29 +49,38 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   return [`${plural(failures.length, 'probe')} failed for reasons that no finding explains: ${listed.join(', ')}`];
 }
 
-export function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
+/** Healthy providers take seconds too. A node that stands still for this long misses the usual health checks of a balancer. */
+const LONG_BLOCK_SECONDS = 10;
+
+/** A short block is mentioned only where it may explain a finding or a missing result. */
+function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
   const suspects = findings.flatMap(({ culprits }) => culprits);
   const suspectedProviders = suspects.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
+  const hasTrouble = findings.some(({ waived }) => waived === null) || view.cases.some(({ result }) => result.status === 'unknown');
   return blockingProviders(view)
     .filter(({ provider }) => !suspectedProviders.includes(provider))
-    .map(({ provider, calls }) => {
-      const seconds = Math.round(Math.min(...calls.map(({ durationMs }) => durationMs)) / 1000);
-      return `chats with ${provider} take at least ${seconds} s, and block all other requests to the node`;
-    });
+    .map(({ provider, calls }) => ({ provider, seconds: Math.round(Math.min(...calls.map(({ durationMs }) => durationMs)) / 1000) }))
+    .filter(({ seconds }) => hasTrouble || seconds >= LONG_BLOCK_SECONDS)
+    .map(({ provider, seconds }) => `chats with ${provider} take at least ${seconds} s, and block all other requests to the node`);
 }
 
-/** A lab's providers accept the doubled path, so no test case there can show it. */
-function remarkOnDoubledPath({ ctx, record }: RunView): readonly string[] {
+/** A real provider that has served the path shows that its endpoint is right. A lab's providers serve the doubled path too. */
+function remarkOnDoubledPath({ ctx, record, cases }: RunView): readonly string[] {
   if (!ctx.contract.quirks.has('proxy-sends-token')) return [];
-  const paths = record.observations.flatMap(({ question }) => {
+  const isLab = ctx.cluster.isLab === true || ctx.cluster.lab !== undefined;
+  const passedKeys = new Set(cases.filter(isPassedCase).flatMap(({ result }) => result.evidence));
+  const paths = record.observations.flatMap(({ question, outcome }) => {
     const isInference = question.kind === 'http' && question.chat !== undefined && question.bearer.kind === 'identity';
-    return isInference && inferenceKindAt(question.path) === 'proxied' ? [routedPath(question.path)] : [];
+    if (!isInference || inferenceKindAt(question.path) !== 'proxied') return [];
+    const hasWorked = passedKeys.has(question.key) || interpretResponse(question, outcome).meaning.code === 'completed';
+    return hasWorked && !isLab ? [] : [routedPath(question.path)];
   });
   const [path, ...others] = uniq(paths).toSorted();
   if (path === undefined) return [];
   const where = others.length === 0 ? path : `${path} and ${plural(others.length, 'other path')}`;
+  const advice = isLab ? ". A lab's providers accept that path, so test it on your real cluster too" : '';
   return [
-    `on ${where}, AISBF ${ctx.contract.release} appends /v1 to the provider's endpoint, so an endpoint that ends in /v1 is called at /v1/v1`,
+    `on ${where}, AISBF ${ctx.contract.release} appends /v1 to the provider's endpoint, so an endpoint that ends in /v1 is called at /v1/v1${advice}`,
   ];
 }
 
@@ -91,7 +99,7 @@ function remarkOnUserLocks(view: RunView): readonly string[] {
   ];
 }
 
-/** A remark is a sentence about a lock, a cooldown, failed probes, a slow provider, the release, a model's spelling, the cache or untested members. It changes no result. */
+/** A remark changes no result. It is made only if the reader may have to act, and no other part of the report says so. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnOwnLocks(view),
   ...remarkOnUserLocks(view),
@@ -101,6 +109,5 @@ export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[
   ...remarkOnUnknownRelease(view),
   ...remarkOnDoubledPath(view),
   ...remarkOnSpelling(view),
-  ...remarkOnBypassedCache(view),
   ...remarkOnUntestedMembers(view),
 ];
