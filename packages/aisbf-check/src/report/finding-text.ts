@@ -9,7 +9,7 @@ import { differenceLines } from './differences/difference-terminal.js';
 import type { FoldedFinding } from './folded-findings.js';
 import { oneLine } from './one-line.js';
 import type { Style } from './style.js';
-import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, SYMPTOM_WORDS } from './words.js';
+import { formatFailureCounts, formatOtherSuspects, layerText, SYMPTOM_WORDS } from './words.js';
 import { wrap } from './wrap.js';
 
 const LABEL_WIDTH = 13;
@@ -109,7 +109,7 @@ export const acceptTextOf = ({ acceptLines = [], waived }: Finding): string => (
 export interface FindingTextOptions extends RecordedRun {
   readonly style: Style;
   readonly width: number;
-  /** Shows only 2 lines of evidence, and omits the symptom, the layer and the likely causes. */
+  /** Shows only 2 lines of evidence, and omits the symptom, the likely causes and usually the layer. */
   readonly brief?: boolean;
   readonly differences?: readonly Difference[];
 }
@@ -138,8 +138,8 @@ export function renderFinding(finding: Finding, { style, width, brief = false, d
   add('specs', ...explainedSpecLines(finding, brief ? MAX_BRIEF_LINES : MAX_SPECS));
   add('changed', ...changeLines(finding.changes, finding.changesCommand));
   if (!brief && finding.symptom !== null) add('symptom', SYMPTOM_WORDS[finding.symptom]);
-  if (!brief && finding.layer !== null) add('layer', finding.layer);
-  if (finding.fix !== null) add('fix', FIX_WORDS[finding.fix]);
+  // A reader who is told nothing else repairs what is broken, so even a brief finding says if route policy is to change.
+  if (layerText(finding) !== '' && (!brief || finding.fix === 'route-policy')) add('layer', layerText(finding));
   if (formatOtherSuspects(finding) !== '') add('alternative', formatOtherSuspects(finding));
   if (!brief) add('likely', ...likelyCauseLines(finding));
   add('first check', finding.firstCheck);

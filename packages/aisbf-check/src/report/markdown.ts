@@ -30,7 +30,7 @@ import { readableCaseId } from './specs/readable-id.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import { renderSpecsMarkdown } from './specs/spec-markdown.js';
 import { truncationWarningOf } from './truncation.js';
-import { FIX_WORDS, formatOtherSuspects, LEGEND, MARKS, SYMPTOM_WORDS } from './words.js';
+import { formatOtherSuspects, LEGEND, layerText, MARKS, SYMPTOM_WORDS } from './words.js';
 
 const MAX_GROUPS = 12;
 
@@ -40,15 +40,14 @@ function collapsible(summary: string, blocks: readonly string[]): string {
 }
 
 function renderFinding(finding: Finding, document: Document): string {
-  const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
+  const { severity, title, symptom, waived, firstCheck, next, id } = finding;
   const reproduce = reproduceCommand(finding, document);
   const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
     ['changed', changeLines(finding.changes, finding.changesCommand).map(markdownText).join('<br>')],
     ['symptom', symptom === null ? '' : SYMPTOM_WORDS[symptom]],
-    ['layer', layer ?? ''],
-    ['fix', fix === null ? '' : FIX_WORDS[fix]],
+    ['layer', layerText(finding)],
     ['alternative', markdownText(formatOtherSuspects(finding))],
     ['likely', likelyCauseLines(finding).map(markdownText).join('<br>')],
     ['first check', markdownText(firstCheck)],

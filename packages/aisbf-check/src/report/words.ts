@@ -11,12 +11,17 @@ export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
   'token-works-here-not-there': 'token works on one endpoint but not another',
 };
 
-export const FIX_WORDS: Readonly<Record<Fix, string>> = {
-  infrastructure: 'repair the infrastructure',
-  'route-policy': 'change route policy',
-  credentials: 'correct the credentials',
-  harness: 'change the cluster file or this machine',
+const FIX_WORDS: Readonly<Record<Fix, string>> = {
+  infrastructure: 'infrastructure',
+  'route-policy': 'route policy',
+  credentials: 'credentials',
+  harness: 'the cluster file or this machine',
 };
+
+/** Says where the fault is and what to change, such as `provider (fix: route policy)`. It is empty if neither is known. */
+export function layerText({ layer, fix }: Pick<Finding, 'layer' | 'fix'>): string {
+  return fix === null ? (layer ?? '') : `${layer ?? 'unknown'} (fix: ${FIX_WORDS[fix]})`;
+}
 
 export const MARKS: Readonly<Record<ResultStatus, string>> = {
   pass: '✓',

@@ -17,7 +17,7 @@ import {
   waivedText,
 } from '../finding-text.js';
 import { casesBySpec } from '../specs/spec-cases.js';
-import { FIX_WORDS, formatOtherSuspects, SYMPTOM_WORDS } from '../words.js';
+import { formatOtherSuspects, layerText, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
 type Field = readonly [label: string, content: string | Markup];
@@ -50,7 +50,7 @@ export function withoutUnsentSpecs(finding: Finding, { view, causes }: Assessmen
 }
 
 function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
-  const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
+  const { symptom, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
   const reproduce = reproduceCommand(finding, run);
   const fields: readonly (Field | undefined)[] = [
@@ -58,8 +58,7 @@ function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
     finding.specs?.length ? ['specs', paragraphs(explainedSpecLines(finding))] : undefined,
     finding.changes && ['changed', changeList(finding.changes)],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
-    layer === null ? undefined : ['layer', layer],
-    fix === null ? undefined : ['fix', FIX_WORDS[fix]],
+    layerText(finding) === '' ? undefined : ['layer', layerText(finding)],
     formatOtherSuspects(finding) === '' ? undefined : ['alternative', formatOtherSuspects(finding)],
     finding.likely && ['likely', paragraphs(likelyCauseLines(finding))],
     ['first check', firstCheck],
