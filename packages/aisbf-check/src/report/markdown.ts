@@ -23,6 +23,7 @@ import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
 import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
 import { proxyText } from './proxy-text.js';
+import { releaseText } from './release-text.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeText } from './single-node.js';
@@ -133,13 +134,13 @@ function renderFailedCases(view: RunView): string {
   return collapsible(counts, [...groupTexts, ...overflowNote]);
 }
 
-function footer(view: RunView, { contract, exitCode, record }: Document): string {
+function footer(view: RunView, { exitCode, record }: Document): string {
   const { ended, started } = view.record;
   const spent = spentBy(view.record);
   const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
   const parts = [
     plural(started.cluster.nodes.length, 'node'),
-    `contract ${contract}`,
+    releaseText(view),
     plural(spent.requests, 'request'),
     plural(spent.completions, 'chat'),
     time,

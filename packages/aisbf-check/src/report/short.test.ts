@@ -22,7 +22,7 @@ describe('the short report, for a ticket', () => {
     expect(lines.some((line) => line.startsWith('evidence: '))).toBe(true);
     expect(lines).toContain('first check: Look whether the process runs on n2.');
     expect(lines).toContain('next: aisbf-check diagnose --node n2');
-    expect(lines.at(-1)).toMatch(/^shop: aisbf-check .+, contract .+, release .+, exit code 1$/);
+    expect(lines.at(-1)).toMatch(/^shop: aisbf-check .+, AISBF .+, exit code 1$/);
   });
 
   test('shows a count once, even if the first fact repeats it', () => {

@@ -14,6 +14,7 @@ import { headlineOf } from './headline.js';
 import { leadingErrors, withResponseQuoted, wrongReplyIn } from './leading-errors.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
+import { releaseText } from './release-text.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeWarningOf } from './single-node.js';
 import { terminalText } from './terminal-text.js';
@@ -93,11 +94,11 @@ function detailLines(findings: readonly Finding[], view: RunView, document: Docu
   return [...lines, ...ranked('required', warning)];
 }
 
-function versionsLine({ record: { started, decided } }: RunView, document: Document): string {
+function versionsLine(view: RunView, document: Document): string {
+  const { started } = view.record;
   const parts = [
     `aisbf-check ${started.tool}`,
-    `contract ${document.contract}`,
-    `release ${decided?.release ?? 'unknown'}`,
+    releaseText(view),
     started.at,
     ...(document.proxy === undefined ? [] : [`proxy ${proxyText(document.proxy)}`]),
     `exit code ${document.exitCode}`,

@@ -10,6 +10,7 @@ import { EVERY_IDENTITY } from './coverage-summary.js';
 import type { Document } from './document.js';
 import { plainTable } from './plain-table.js';
 import { proxyText } from './proxy-text.js';
+import { releaseText } from './release-text.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import { testName } from './specs/test-name.js';
 import type { Style } from './style.js';
@@ -98,9 +99,7 @@ export function renderFooter(view: RunView, document: Document, width: number): 
   const interruption = ended?.interrupted === undefined ? '' : `${stopWord} ${ended.interrupted}`;
   const nodes = plural(started.cluster.nodes.length, 'node');
   const record = document.record === null ? '' : `\nrecord ${document.record}`;
-  const parts = [nodes, `contract ${document.contract}`, spent, interruption, `exit code ${document.exitCode}`].filter(
-    (part) => part !== '',
-  );
+  const parts = [nodes, releaseText(view), spent, interruption, `exit code ${document.exitCode}`].filter((part) => part !== '');
   const lines = [document.cluster];
   for (const part of parts) {
     const extended = `${lines.at(-1)} · ${part}`;
