@@ -5,7 +5,7 @@ import { ATTR_DEPLOYMENT_ENVIRONMENT_NAME, ATTR_SERVICE_NAME, ATTR_SERVICE_VERSI
 import type { Observation } from '../../model/observation.js';
 import type { RunStarted } from '../../record/events.js';
 import type { Assessment } from '../assessment.js';
-import { outerProbes } from './nesting.js';
+import { outerProbes } from '../nesting.js';
 import { probeSpan } from './probe-span.js';
 import { probeUsageByKey } from './probe-usage.js';
 import { runSpan } from './run-span.js';

@@ -1,5 +1,5 @@
-import type { Observation } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
+import type { Observation } from '../model/observation.js';
+import type { ProbeRequest } from '../model/probe-request.js';
 
 function innerKeysOf(request: ProbeRequest): readonly string[] {
   if (request.kind === 'bracket') return request.stimuli.map(({ key }) => key);
