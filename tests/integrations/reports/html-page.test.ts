@@ -118,5 +118,5 @@ test('failing checks come first, and the timeline has a legend', async () => {
   const rowsFail = grid.split('</tr>').map((row) => row.includes('class="fail"'));
   expect(rowsFail[0]).toBe(true);
   expect(rowsFail.lastIndexOf(true)).toBe(rowsFail.indexOf(false) - 1);
-  expect(page).toContain('<span class="swatch fail"></span>no response');
+  expect(page).toContain('<span class="swatch fail"></span>✗ a test failed on this request');
 });

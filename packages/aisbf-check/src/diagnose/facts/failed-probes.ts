@@ -37,7 +37,7 @@ function mayExplainAnyFailure({ severity, culprits: suspects }: Finding): boolea
 }
 
 /** True if the probe got no response or a 5xx status, or is a chat that may have reached a provider and did not complete. */
-function isFailedProbe({ question: request, outcome }: Observation): boolean {
+export function isFailedProbe({ question: request, outcome }: Observation): boolean {
   if (outcome.kind === 'withheld') return false; // It was not sent.
   if (outcome.kind === 'unanswered') return true;
   if (outcome.answer.kind !== 'http' || request.kind !== 'http') return false;

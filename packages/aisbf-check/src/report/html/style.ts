@@ -1,6 +1,6 @@
 /**
  * The style sheet of the HTML report, for light and dark mode. Paper cannot scroll, so print takes the narrow layout of a phone.
- * Only the timeline and the history show a state by colour alone. The tables give their failures in words or marks.
+ * Failures have words or marks beside their colour, except in the bars of the history.
  */
 export const STYLE = `
 :root { color-scheme: light dark; --back: #fff; --text: #1b1f24; --dim: #57606a; --line: #d0d7de; --soft: #f6f8fa; --bad: #b42318; --warn: #8a5a00; --good: #1a7f37; --link: #0550ae }
@@ -21,6 +21,7 @@ details { border-top: 1px solid var(--line); padding: .5rem 0 } summary { cursor
 .turns { margin: 0; padding: 0; list-style: none } .turns li { border-left: .2rem solid var(--line); margin: .5rem 0; padding-left: .75rem } .turns li:has(.fail) { border-color: var(--bad) }
 pre.frame { white-space: pre; overflow-x: auto } summary, dd { overflow-wrap: anywhere }
 svg { width: 100%; background: var(--soft); border: 1px solid var(--line) } svg text { fill: var(--text); font: 13px system-ui, sans-serif }
+svg text.cross { font-size: 17px; font-weight: 700; text-anchor: middle; stroke: var(--soft); stroke-width: 3px; paint-order: stroke; pointer-events: none }
 svg.bars { width: 22rem; max-width: 60vw; display: block; border: 0 }
 svg .pass { fill: var(--good) } svg .unknown { fill: var(--warn) } svg .fail { fill: var(--bad) } svg .waived { fill: var(--dim) } svg line { stroke: var(--line) }
 .legend { display: flex; flex-wrap: wrap; gap: 0 1.25rem; margin: .25rem 0; padding: 0; list-style: none; color: var(--dim) }
