@@ -5,6 +5,7 @@ import { exportRecord } from '../../../packages/aisbf-check/src/cli/export/expor
 import { publicWords } from '../../../packages/aisbf-check/src/cli/export/public-words.js';
 import { assessmentFor } from '../../../packages/aisbf-check/src/privacy/assessment-for.js';
 import { allureCase } from '../../../packages/aisbf-check/src/report/allure/allure-case.js';
+import { htmlReporter } from '../../../packages/aisbf-check/src/report/html/page.js';
 import { specsSection } from '../../../packages/aisbf-check/src/report/html/specs.js';
 import { completion, type Reply, type Respond, runSpecs, stream } from './scripted-cluster.js';
 
@@ -128,6 +129,63 @@ test('the page and Allure show each turn, and mark the one that failed', async (
     { name: 'turn 2: [tool result] get_order: Zeppelin [assistant] It is <b>lost</b>.', status: 'failed' },
   ]);
   expect(String(specsSection(view, document, false))).toMatch(/✓ turn 1.*I am Erika.*✗ turn 2 failed.*Zeppelin.*It is &lt;b&gt;lost/s);
+});
+
+describe('the page of a single chat that failed', () => {
+  const MESSAGES = [
+    { role: 'system', content: 'Reply in JSON.\nBe <brief>.' },
+    { role: 'assistant', tool_calls: [{ id: 'c1', type: 'function', function: { name: 'get_order', arguments: '{"id":4711}' } }] },
+    { role: 'tool', tool_call_id: 'c1', content: '{"state":"lost"}' },
+    {
+      role: 'user',
+      content: [
+        { type: 'image_url', image_url: { url: 'data:image/png;base64,AAAA' } },
+        { type: 'text', text: 'I am Erika' },
+      ],
+    },
+  ];
+
+  async function pageAfter(isStream: boolean, reply: Reply): Promise<string> {
+    const chat = { model: 'alpha/m', messages: MESSAGES, stream: isStream };
+    const spec = { name: 'order', as: 'ops', forceStream: true, chat, expect: { content: { contains: 'shipped' } } };
+    const respond: Respond = ({ method, body }) => {
+      if (method === 'GET') return { json: {} };
+      return String(body).includes('Erika') ? reply : replyTo(chatSchema.parse(JSON.parse(String(body))), { text: 'ok' });
+    };
+    const result = await runSpecs(JSON.stringify([spec]), respond, { nodeIds: ['n1'], allow: ['spends'] });
+    const page = await htmlReporter.render(
+      { view: result.view, document: result.document, causes: result.causes },
+      { color: false, all: false },
+    );
+    return page.replaceAll('&quot;', '"');
+  }
+
+  test.each([false, true])('shows each message as text, and a JSON reply without escapes (stream: %s)', async (isStream) => {
+    const page = await pageAfter(isStream, replyTo({ stream: isStream, messages: [] }, { text: '{"state": "<b>lost</b> $&"}' }));
+    const reply = '{"state": "&lt;b&gt;lost&lt;/b&gt; $&amp;"}';
+    const messages = [
+      '<dt>system</dt><dd>Reply in JSON.\nBe &lt;brief&gt;.</dd>',
+      '<dt>tool call</dt><dd>get_order({"id":4711})</dd>',
+      '<dt>tool result</dt><dd>get_order: {"state":"lost"}</dd>',
+      '<dt>user</dt><dd>[image_url]\nI am Erika</dd>',
+      `<dt>assistant</dt><dd>${reply}</dd>`,
+    ];
+    expect(page).toContain(`<li><dl>${messages.join('')}</dl></li>`);
+    expect(page).toContain(`<dt>received</dt><dd>text: ${reply}</dd>`);
+    expect(page).not.toContain('\\"state\\": ');
+    expect(page.includes('with alpha/m, streamed')).toBe(isStream);
+  });
+
+  test('shows the start of a stream that broke, and its error', async () => {
+    const { headers = {}, text = '' } = stream([{ content: 'It is ' }, { content: 'on its' }], null);
+    const page = await pageAfter(true, { headers, text: text.replace('[DONE]', '{"error":"the provider hung up"}') });
+    expect(page).toContain('<dt>assistant</dt><dd>It is on its</dd><dt>response</dt><dd>status 200: the provider hung up</dd>');
+  });
+
+  test('shows an error by its text', async () => {
+    const page = await pageAfter(false, { status: 400, json: { detail: 'The field "tools" is missing' } });
+    expect(page).toContain('<dt>response</dt><dd>status 400: The field "tools" is missing</dd>');
+  });
 });
 
 test('the page shows a conversation that passed', async () => {

@@ -10,8 +10,9 @@ import { differenceList } from '../differences/difference-markdown.js';
 import { differencesFor } from '../differences/run-differences.js';
 import { renderFinding } from '../finding-text.js';
 import { markdownText } from '../markdown-text.js';
+import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
-import { conversationOf } from '../specs/conversation.js';
+import { conversationOf, hasSeveralTurns } from '../specs/conversation.js';
 import { reasonOf } from '../specs/short-form-mismatch.js';
 import { specDataOf, specOf } from '../specs/spec-cases.js';
 import { caseFailure, failureText } from '../specs/spec-failures.js';
@@ -130,8 +131,9 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[], dif
 }
 
 function turnSteps(judged: JudgedCase, view: RunView): readonly AllureStep[] {
+  if (!hasSeveralTurns(judged, view)) return [];
   return (conversationOf(judged, view)?.turns ?? []).map(({ lines, status }, index) => ({
-    name: `turn ${index + 1}: ${lines.map(([speaker, text]) => `[${speaker}] ${text}`).join(' ')}`,
+    name: `turn ${index + 1}: ${lines.map(([speaker, text]) => `[${speaker}] ${oneLine(text)}`).join(' ')}`,
     status: status === 'not-applicable' ? 'skipped' : ALLURE_STATUS[status],
   }));
 }

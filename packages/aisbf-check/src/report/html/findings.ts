@@ -12,12 +12,12 @@ import {
   evidenceLines,
   explainedSpecLines,
   likelyCauseLines,
-  type RecordedRun,
   reproduceCommand,
   waivedText,
 } from '../finding-text.js';
 import { casesBySpec } from '../specs/spec-cases.js';
 import { formatOtherSuspects, layerText, SYMPTOM_WORDS } from '../words.js';
+import { withPlainReplies } from './conversation.js';
 import type { Markup } from './markup.js';
 
 type Field = readonly [label: string, content: string | Markup];
@@ -49,12 +49,12 @@ export function withoutUnsentSpecs(finding: Finding, { view, causes }: Assessmen
   return { ...finding, specs: difference(finding.specs ?? [], unsent) };
 }
 
-function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
+function fieldsOf(finding: Finding, { view, document }: Assessment): readonly Field[] {
   const { symptom, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
-  const reproduce = reproduceCommand(finding, run);
+  const reproduce = reproduceCommand(finding, document);
   const fields: readonly (Field | undefined)[] = [
-    ['evidence', paragraphs(evidenceLines(finding))],
+    ['evidence', paragraphs(evidenceLines(finding).map((line) => withPlainReplies(line, view)))],
     finding.specs?.length ? ['specs', paragraphs(explainedSpecLines(finding))] : undefined,
     finding.changes && ['changed', changeList(finding.changes)],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
@@ -71,8 +71,8 @@ function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
   return fields.filter((field) => field !== undefined);
 }
 
-export function findingSection(finding: Finding, run: RecordedRun, differences: readonly Difference[]): Markup {
+export function findingSection(finding: Finding, assessment: Assessment, differences: readonly Difference[]): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
-  const fields = fieldsOf(finding, run).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
+  const fields = fieldsOf(finding, assessment).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
   return html`<article class="${kind}"><h2><span class="${kind}">${kind.toUpperCase()}</span> ${finding.title}</h2>${differenceTables(differences)}<dl>${fields}</dl></article>`;
 }

@@ -1,10 +1,11 @@
+import { uniq } from 'es-toolkit';
 import { html } from 'hono/html';
 import { mapByKnownKey } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import type { Document } from '../document.js';
 import { columnOf, type GridMark, markOf, SHARED_COLUMNS, suspectColumnsOf } from '../grid-data.js';
-import { type Conversation, conversationOf } from '../specs/conversation.js';
+import { conversationOf, hasSeveralTurns } from '../specs/conversation.js';
 import { casesBySpec } from '../specs/spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
 import {
@@ -20,6 +21,7 @@ import type { SpecTestSummary } from '../specs/spec-summary.js';
 import { targetText } from '../specs/test-name.js';
 import { MARKS } from '../words.js';
 import { worstFirst } from '../worst-first.js';
+import { conversationField, withPlainReplies } from './conversation.js';
 import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 const MAX_ROWS = 500;
@@ -27,15 +29,16 @@ const MAX_ROWS = 500;
 const MAX_OPEN_FAILURES = 1;
 const MAX_FAILURES = 100;
 
-function testItem(test: SpecTestSummary): Markup {
-  const details = [latencyText([test]), convergenceText([test]), test.status === 'pass' ? '' : test.reason].filter(Boolean);
+function testItem(test: SpecTestSummary, view: RunView): Markup {
+  const reason = test.status === 'pass' ? '' : withPlainReplies(test.reason, view);
+  const details = [latencyText([test]), convergenceText([test]), reason].filter(Boolean);
   return html`<li><span class="${test.status}">${STATUS_WORDS[test.status]}</span> ${targetText(test)} <span class="dim">${details.join(' · ')}</span></li>`;
 }
 
-function specRow({ spec, result, latency, convergence }: SpecRow, marks: readonly (GridMark | undefined)[]): Markup {
+function specRow({ spec, result, latency, convergence }: SpecRow, marks: readonly (GridMark | undefined)[], view: RunView): Markup {
   const source = [`${spec.file}:${spec.line}`, ...spec.tags].join(' · ');
   const tests = worstFirst(spec.tests, ({ status }) => [status]);
-  const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${tests.map(testItem)}</ul></details>`;
+  const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${tests.map((test) => testItem(test, view))}</ul></details>`;
   const dimNote = (text: string): Markup => (text === '' ? EMPTY_MARKUP : html`<p class="dim">${text}</p>`);
   // The marks say neither why a spec did not run, nor that it is flaky or only a warning.
   const areMarksEnough = spec.status === 'pass' ? !tests.some(({ flaky }) => flaky) : spec.status === 'fail' && spec.severity === 'error';
@@ -53,26 +56,18 @@ function specGrid(view: RunView, rows: readonly SpecRow[], suspects: readonly st
   const head = [...columns, 'latency'].map(
     (column) => html`<th scope="col"><span>${column.replace(/^\//, '')}${suspectNote(column)}</span></th>`,
   );
-  const table = html`<table class="grid specs"><thead><tr><th scope="col">spec</th>${head}</tr></thead><tbody>${rows.map((row) => specRow(row, marksOf(row)))}</tbody></table>`;
+  const table = html`<table class="grid specs"><thead><tr><th scope="col">spec</th>${head}</tr></thead><tbody>${rows.map((row) => specRow(row, marksOf(row), view))}</tbody></table>`;
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by spec and node">${table}</div>`;
-}
-
-function conversationList({ model, turns }: Conversation): Markup {
-  const items = turns.map(
-    ({ lines, status }, index) =>
-      html`<li><p class="${status}">${MARKS[status]} turn ${index + 1}${status === 'pass' ? '' : ` ${STATUS_WORDS[status]}`}</p><dl>${lines.map(([speaker, text]) => html`<dt>${speaker}</dt><dd>${text}</dd>`)}</dl></li>`,
-  );
-  return html`<p class="dim">with ${model}</p><ol class="turns">${items}</ol>`;
 }
 
 /** Shows one passed test of each conversation. A failed one is shown with its failure. */
 function passedConversations(view: RunView): readonly Markup[] {
   return casesBySpec(view).flatMap(({ spec, cases }) => {
     const first = cases.find(({ result }) => result.status === 'pass');
-    const conversation = first && conversationOf(first, view);
+    const conversation = first && hasSeveralTurns(first, view) ? conversationOf(first, view) : undefined;
     if (first === undefined || conversation === undefined) return [];
     const summary = html`<summary><span class="pass">${MARKS.pass}</span> <strong>${spec.name}</strong> ${targetText(first.test)}</summary>`;
-    return html`<details>${summary}<dl><dt>conversation</dt><dd>${conversationList(conversation)}</dd></dl></details>`;
+    return html`<details>${summary}<dl>${conversationField(conversation)}</dl></details>`;
   });
 }
 
@@ -82,9 +77,13 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
   const source = frame === undefined ? EMPTY_MARKUP : html`<pre class="frame" tabindex="0">${frame}</pre>`;
   const repeat = command === undefined ? EMPTY_MARKUP : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
   const summary = html`<summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary>`;
-  const fieldRows = fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`);
   const conversation = conversationOf(failure.first, view);
-  const turns = conversation === undefined ? EMPTY_MARKUP : html`<dt>conversation</dt><dd>${conversationList(conversation)}</dd>`;
+  // The conversation shows the first test's reply, so the field is needed only if the tests got different ones.
+  const showsEveryReply = conversation !== undefined && uniq(failure.cases.map(({ result }) => result.data['reply'])).length === 1;
+  const fieldRows = fields
+    .filter(([label]) => label !== 'reply' || !showsEveryReply)
+    .map(([label, text]) => html`<dt>${label}</dt><dd>${withPlainReplies(text, view)}</dd>`);
+  const turns = conversation === undefined ? EMPTY_MARKUP : conversationField(conversation);
   return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${turns}${repeat}</dl></details>`;
 }
 

@@ -18,7 +18,7 @@ code, pre { font: .9rem/1.4 ui-monospace, monospace } pre { background: var(--so
 .compared { width: 100%; margin: .5rem 0 1rem } .compared caption { text-align: left; font: .9rem/1.4 ui-monospace, monospace; padding-bottom: .25rem } .compared th { width: 40% } .compared :is(caption, th, td) { overflow-wrap: anywhere; vertical-align: top }
 details { border-top: 1px solid var(--line); padding: .5rem 0 } summary { cursor: pointer }
 .specs { width: 100%; margin-bottom: 1rem } .specs td { white-space: nowrap } .specs :is(th, td) { vertical-align: top } .specs tbody th { overflow-wrap: anywhere; width: 45%; min-width: 8rem } :is(.specs, dd) details { border: 0; padding: 0 } .specs ul { margin: 0; padding-left: 1.25rem }
-.turns { margin: 0; padding: 0; list-style: none } .turns li { border-left: .2rem solid var(--line); margin: .5rem 0; padding-left: .75rem } .turns li:has(.fail) { border-color: var(--bad) }
+.turns { margin: 0; padding: 0; list-style: none } .turns li { border-left: .2rem solid var(--line); margin: .5rem 0; padding-left: .75rem } .turns li:has(.fail) { border-color: var(--bad) } .turns dd { white-space: pre-wrap }
 pre.frame { white-space: pre; overflow-x: auto } summary, dd { overflow-wrap: anywhere }
 svg { width: 100%; background: var(--soft); border: 1px solid var(--line) } svg text { fill: var(--text); font: 13px system-ui, sans-serif }
 svg text.cross { font-size: 17px; font-weight: 700; text-anchor: middle; stroke: var(--soft); stroke-width: 3px; paint-order: stroke; pointer-events: none }

@@ -1,14 +1,17 @@
 import { maxBy } from 'es-toolkit';
 import { z } from 'zod';
 import { completionDetails } from '../../contracts/completion-details.js';
+import { errorTextIn } from '../../contracts/error-message.js';
+import { readStream } from '../../contracts/event-stream.js';
 import { exchangeOf, hasResponse } from '../../contracts/exchange.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { withoutMarkers } from '../../model/cache-marker.js';
+import { failureText } from '../../model/failure-text.js';
 import type { Observation } from '../../model/observation.js';
 import type { ResultStatus } from '../../model/test-result.js';
-import { oneLine } from '../one-line.js';
 import { specOf } from './spec-cases.js';
 
+/** The text is as it was sent or received, with its line breaks. */
 type Line = readonly [speaker: string, text: string];
 
 /** A turn is what the client added to a conversation, and what the model replied. */
@@ -20,10 +23,11 @@ export interface Turn {
 export interface Conversation {
   /** The model of the last request. It is a member of the spec's route if that member's direct chat decided the test. */
   readonly model: string;
+  readonly isStreamed: boolean;
   readonly turns: readonly Turn[];
 }
 
-const MAX_TEXT_LENGTH = 500;
+const MAX_TEXT_LENGTH = 2_000;
 
 const callSchema = z.object({ id: z.unknown().optional(), function: z.object({ name: z.string(), arguments: z.unknown().optional() }) });
 const messageSchema = z.object({
@@ -32,11 +36,22 @@ const messageSchema = z.object({
   tool_call_id: z.unknown().optional(),
   tool_calls: z.array(callSchema).catch([]),
 });
-const chatSchema = z.object({ model: z.string(), messages: z.array(messageSchema) });
+const chatSchema = z.object({ model: z.string(), messages: z.array(messageSchema), stream: z.boolean().catch(false) });
+const partsSchema = z.array(z.object({ type: z.string(), text: z.string().optional() })).min(1);
 
 type Message = z.output<typeof messageSchema>;
 
-const textOf = (value: unknown): string => oneLine(typeof value === 'string' ? value : JSON.stringify(value ?? ''), MAX_TEXT_LENGTH);
+export const shortened = (text: string): string =>
+  text.length <= MAX_TEXT_LENGTH
+    ? text
+    : `${text.slice(0, MAX_TEXT_LENGTH).toWellFormed()}… (${text.length - MAX_TEXT_LENGTH} more characters in the run record)`;
+
+/** A part that is no text, such as an image, is shown by its type. */
+function textOf(content: unknown): string {
+  if (typeof content === 'string') return shortened(content.trim());
+  const parts = partsSchema.safeParse(content).data?.map(({ type, text }) => text ?? `[${type}]`);
+  return textOf(parts?.join('\n') ?? JSON.stringify(content ?? undefined) ?? '');
+}
 
 const replyLines = (content: unknown, calls: readonly { readonly name: string; readonly arguments?: unknown }[]): readonly Line[] => [
   ...(content || calls.length === 0 ? [['assistant', textOf(content)] as const] : []),
@@ -56,10 +71,15 @@ function linesOf({ role, content, tool_call_id: id, tool_calls: calls }: Message
 
 function responseLines(observation: Observation): readonly Line[] {
   const exchange = exchangeOf(observation.question, observation);
-  if (!hasResponse(exchange)) return [['response', observation.outcome.kind === 'withheld' ? 'not sent' : 'none']];
+  if (!hasResponse(exchange)) return [['response', exchange.lost === undefined ? 'not sent' : `none: ${failureText(exchange.lost)}`]];
   const { http, reading } = exchange;
-  if (reading.meaning.code !== 'completed') return [['response', `status ${http.status}: ${textOf(http.body)}`]];
-  return replyLines(reading.meaning.text, completionDetails(http).toolCalls);
+  const { toolCalls } = completionDetails(http);
+  if (reading.meaning.code === 'completed') return replyLines(reading.meaning.text, toolCalls);
+  // A stream may break after a part of the reply.
+  const { text, chunks, error } = readStream(http.body);
+  const problem = chunks === 0 ? errorTextIn(reading) : (error ?? reading.meaning.detail);
+  const received = chunks === 0 ? [] : replyLines(text, toolCalls);
+  return [...received, ['response', `status ${http.status}: ${textOf(problem)}`]];
 }
 
 function chatOf(observation: Observation | undefined) {
@@ -68,21 +88,29 @@ function chatOf(observation: Observation | undefined) {
   return chat === undefined ? [] : [{ ...chat, observation }];
 }
 
-/** Returns the turns of a test whose spec is a conversation. Its last chat holds all earlier turns, and a test ends at the turn that fails. */
+/** True if the steps of the test's spec continue each other's chats. */
+export const hasSeveralTurns = (judged: JudgedCase, view: RunView): boolean =>
+  specOf(judged, view)?.steps.some(({ expect }) => expect.some(({ kind }) => kind === 'answerableCalls')) === true;
+
+/** Returns the messages of the chat that decided a test. The last chat of several holds all earlier turns, and a test ends at the turn that fails. */
 export function conversationOf(judged: JudgedCase, view: RunView): Conversation | undefined {
-  const isConversation = specOf(judged, view)?.steps.some(({ expect }) => expect.some(({ kind }) => kind === 'answerableCalls'));
-  if (!isConversation) return undefined;
   const { status, evidence } = judged.result;
   const chats = evidence.slice(0, status === 'pass' ? undefined : 1).flatMap((key) => chatOf(view.responses.get(key)));
   const last = maxBy(chats, ({ messages }) => messages.length);
   if (last === undefined) return undefined;
+  // The earlier replies in a single chat were written by the spec, so they are no turns that passed.
+  const isTurnByTurn = hasSeveralTurns(judged, view);
   const turns: Turn[] = [];
   let lines: Line[] = [];
   for (const [index, message] of last.messages.entries()) {
     lines.push(...linesOf(message, last.messages.slice(0, index)));
-    if (message.role !== 'assistant') continue;
+    if (message.role !== 'assistant' || !isTurnByTurn) continue;
     turns.push({ lines, status: 'pass' });
     lines = [];
   }
-  return { model: last.model, turns: [...turns, { lines: [...lines, ...responseLines(last.observation)], status }] };
+  return {
+    model: last.model,
+    isStreamed: last.stream,
+    turns: [...turns, { lines: [...lines, ...responseLines(last.observation)], status }],
+  };
 }
