@@ -19,36 +19,43 @@ const COMMAND: Spec = {
 const PROMPT = { ms: 10, targetMs: 10, hasGivenUp: false };
 const DELAYED = { ms: 25_000, targetMs: 10, hasGivenUp: false };
 
-/** A suite of one chat. Each function gets the label of the run, such as `on aisbf-1, run 2 without our delays`. */
+/** A suite, by default of one chat. Each function gets the label of the run, such as `on aisbf-1, run 2 without our delays`. */
 interface Suite {
   readonly model?: string;
   readonly fields?: object;
   readonly prompt?: (label: string) => string;
-  readonly wait?: (label: string) => CommandWait;
+  readonly chats?: (label: string) => number;
+  readonly wait?: (label: string, nth: number) => CommandWait;
   readonly passes?: (body: string, label: string) => boolean;
   readonly refusals?: readonly string[];
 }
 
 /** Returns the result on the first node, and the labels of all runs of the command. */
-function run(suite: Suite, script?: Script) {
+function run(suite: Suite, script?: Script, limits = base.cluster.limits) {
   const { model = 'rotation/ranked', fields, prompt = () => 'Which bird?', wait = () => PROMPT, refusals = [] } = suite;
-  const { passes = (body) => body.includes('"ok"') } = suite;
+  const { passes = (body) => body.includes('"ok"'), chats = () => 1 } = suite;
+  const sentIn = new Map<string, number>();
   const labels: string[] = [];
   const command: SimulatedCommand = ({ label, reply }, seen) => {
-    if (reply === undefined) {
-      labels.push(label);
-      const body = JSON.stringify({ model, messages: [{ role: 'user', content: prompt(label) }], ...fields });
+    if (reply === undefined) labels.push(label);
+    const count = sentIn.get(label) ?? 0;
+    if (count < chats(label)) {
+      sentIn.set(label, count + 1);
+      const body = JSON.stringify({ model, messages: [{ role: 'user', content: prompt(label) + '?'.repeat(count) }], ...fields });
       const admission = admitRequest({ method: 'POST', url: '/api/v1/chat/completions', headers: {}, body }, COMMAND, base.cluster);
       if (admission.kind !== 'relayed') throw new Error('The chat was not relayed.');
       return { kind: 'answered', answer: { kind: 'command', did: 'request', spec: admission.spec } };
     }
-    const sent = 'key' in reply ? seen.get(reply.key) : undefined;
+    const sent = reply && 'key' in reply ? seen.get(reply.key) : undefined;
     const code = passes((sent && httpResponseOf(sent)?.body) ?? '', label) ? 0 : 1;
     const notes = { refusals, unserved: [], removedVariables: [] };
-    return { kind: 'answered', answer: { kind: 'command', did: 'exit', code, waits: [wait(label)], ...notes } };
+    return {
+      kind: 'answered',
+      answer: { kind: 'command', did: 'exit', code, waits: Array.from({ length: count }, (_, nth) => wait(label, nth)), ...notes },
+    };
   };
   const plannedSpecTests = new Set(testCasesOf(base, COMMAND).map(caseId));
-  const { result, steps } = simulate(KEYS, script, { cluster: { specs: [COMMAND] }, plannedSpecTests }, command);
+  const { result, steps } = simulate(KEYS, script, { cluster: { specs: [COMMAND], limits }, plannedSpecTests }, command);
   return { ...result, labels, steps };
 }
 
@@ -64,6 +71,11 @@ test('a chat goes to the first choice directly before it goes through its route'
   const { status, steps } = run({});
   expect(status).toBe('pass');
   expect(steps.slice(-2).map(({ body }) => body)).toMatchObject([{ model: 'alpha/alpha-model' }, { model: 'rotation/ranked' }]);
+});
+
+test("a chat does not get the cluster file's limit on replies", () => {
+  const { steps } = run({}, undefined, { ...base.cluster.limits, maxAnswerTokens: 16 });
+  expect(steps.at(-1)?.body).not.toHaveProperty('max_tokens');
 });
 
 test('a refusal leaves the test without a result, whatever the exit code', () => {
@@ -96,6 +108,27 @@ describe('our own delays', () => {
   ] as const)('with new prompts in each run, a failure after %s has no result', ([, fields, outcome]) => {
     const suite = { model: 'alpha/m', fields, prompt: (label: string) => label, wait: () => DELAYED, passes: () => false };
     expect(run(suite, (request) => (isOfCommand(request) ? outcome : undefined)).data).toMatchObject({ because: 'own-delay' });
+  });
+
+  test('a pass with new prompts undoes only the time-out of a client', () => {
+    const suite = { ...timed, prompt: (label: string) => label };
+    expect(run(suite).data).toMatchObject({ because: 'own-delay' });
+    const wait = (label: string) => (isFurtherRun(label) ? PROMPT : { ...DELAYED, hasGivenUp: true });
+    expect(run({ ...suite, wait }).status).toBe('pass');
+  });
+
+  test('a suite that stops at its first time-out runs again as long as it gets further', () => {
+    const nthOf = (label: string): number => Number(/run (\d+)/.exec(label)?.[1] ?? 1);
+    const suite = { wait: () => ({ ...DELAYED, hasGivenUp: true }), passes: (_: string, label: string) => nthOf(label) === 5 };
+    expect(run({ ...suite, chats: nthOf }).status).toBe('pass');
+    expect(run(suite).data).toMatchObject({ because: 'own-delay' });
+  });
+
+  test('a response is not late if they have used up the time of the whole test', () => {
+    const isOnFirst = (label: string): boolean => label.startsWith(`on ${FIRST}`);
+    const wait = (label: string, nth: number) => (nth === 0 || !isOnFirst(label) ? DELAYED : { ms: 100, targetMs: 900, hasGivenUp: true });
+    const suite = { chats: () => 2, prompt: (label: string) => label, wait, passes: (_: string, label: string) => !isOnFirst(label) };
+    expect(run(suite).data).toMatchObject({ because: 'own-delay' });
   });
 
   test('they do not excuse a reply that is cut off on one node', () => {
