@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { involvesSuspects } from '../facts/factors.js';
+import { isOfCommand } from '../facts/spec-cases.js';
 import type { Counted } from '../phrases/counts-sentence.js';
 import type { Claim } from '../rule.js';
 
@@ -33,6 +34,7 @@ export function describeCountedTests(view: RunView, cases: readonly JudgedCase[]
   const checks = casesByCheck.sort(([, a], [, b]) => b.length - a.length).map(([check]) => check);
   const onlyCheck = checks.length === 1 ? checks[0] : undefined;
   if (onlyCheck === SPECS_CHECK && view.ctx.cluster.specs !== undefined) {
+    if (cases.every(isOfCommand)) return { noun: 'run', which: 'of your tests', isAll: true };
     const specCount = new Set(cases.map(({ test }) => test.part)).size;
     return { noun: 'test', which: specCount === 1 ? 'of this spec' : 'of these specs', isAll: true };
   }

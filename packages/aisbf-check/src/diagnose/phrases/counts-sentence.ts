@@ -4,7 +4,7 @@ import { joinNamesShort } from './suspect-names.js';
 type Counts = Pick<Evidence, 'inside' | 'outside'>;
 
 export interface Counted {
-  readonly noun: 'test' | 'request' | 'chat';
+  readonly noun: 'test' | 'request' | 'chat' | 'run';
   /** The words after the noun, such as `in shared-cache`. */
   readonly which?: string;
   /** True if the count covers every such test of the suspects. The sentence may then say "all". */
