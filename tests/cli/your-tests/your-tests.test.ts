@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { allChecks, assess, assessmentFor, readRecord, withCommandAsSpec } from 'aisbf-check/runs';
 import { attempt } from 'es-toolkit';
@@ -8,7 +9,8 @@ import type { ScriptRule } from 'fake-aisbf/upstreams';
 import { expect, test } from 'vitest';
 import { aWorkspace } from '../command-line.js';
 
-const TOOL = join(import.meta.dirname, '../../../bin/aisbf-check.js');
+const ROOT = join(import.meta.dirname, '../../..');
+const TOOL = join(ROOT, 'bin/aisbf-check.js');
 const APPLICATION = [process.execPath, join(import.meta.dirname, 'application.mjs')];
 const TITLE: ScriptRule = { when: { contains: 'as JSON' }, json: { title: 'The export hangs' } };
 const CUT_TITLE: ScriptRule = { when: { contains: 'as JSON' }, text: '{"title": "The', finishReason: 'length' };
@@ -48,6 +50,9 @@ async function aCluster(nodeCount: number, { hasGlobalToken = true } = {}) {
     env,
     run,
     folder: place.folder,
+    write: place.write,
+    /** Starts a program in the cluster's folder, which `reproduce` and its test take from their process. */
+    start: (...words: readonly string[]) => execa(process.execPath, words, { cwd: place.folder, all: true, reject: false }),
     read: (name: string): string => readFileSync(join(place.folder, name), 'utf8'),
     gate: (tests: string, more = {}, options: readonly string[] = []) =>
       run([...GATE, ...options, '--', ...APPLICATION, ...tests.split(' ')], more),
@@ -94,11 +99,53 @@ test('a red gate names the node, keeps the command to itself, and its replay ver
   expect(await cluster.run([...replay, '--', ...APPLICATION, 'title'])).toMatchObject({ exitCode: 0 });
 });
 
+const REPRODUCE = [TOOL, 'reproduce', 'run.ndjson', '--engine', 'native', '--out', 'repro'];
+
+test('reproduce writes the deciding request as a test that is red until the repair', async () => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([{ ...CUT_TITLE, when: { ...CUT_TITLE.when, provider: 'oak' } }, TITLE]);
+  expect(await cluster.gate('hello title')).toMatchObject({ exitCode: 1 });
+  const reproduced = await cluster.start(...REPRODUCE, '--config', 'aisbf');
+  expect(reproduced.exitCode, reproduced.all).toBe(0);
+  expect(cluster.read('repro/regression.yaml')).toContain('Give a title as JSON.');
+  expect(cluster.read('repro/regression.yaml')).not.toContain('Say hello.');
+
+  await symlink(join(ROOT, 'node_modules'), join(cluster.folder, 'node_modules'));
+  const runTest = () => cluster.start('node_modules/vitest/vitest.mjs', 'run', '--config', 'repro/regression.config.mjs');
+  expect(await runTest()).toMatchObject({ exitCode: 1, all: expect.stringMatching(/Spec "your tests \(node\)" fails on n1: .*length/) });
+  const triage = { ...ROTATIONS.triage, providers: [member('oak', 1), member('elm', 10)] };
+  await cluster.write('aisbf/rotations.json', JSON.stringify({ rotations: { ...ROTATIONS, triage } }));
+  expect(await runTest()).toMatchObject({ exitCode: 0, all: expect.stringContaining('Spec "your tests (node)" passes in the lab') });
+});
+
+test('reproduce writes no test if only the wording of a reply failed the command', async () => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([{ when: { contains: 'as JSON' }, text: 'Gladly.' }]);
+  expect(await cluster.gate('title')).toMatchObject({ exitCode: 1 });
+  for (const options of [[], ['--config', 'aisbf']])
+    expect(await cluster.start(...REPRODUCE, ...options)).toMatchObject({
+      exitCode: 64,
+      all: expect.stringContaining('wording of a reply'),
+    });
+  expect(existsSync(join(cluster.folder, 'repro'))).toBe(false);
+});
+
 test('streams, listings and a path that AISBF lacks pass, and the report names the members that a stream may have missed', async () => {
   await using cluster = await aCluster(1);
   const { exitCode, text } = await cluster.gate('fallback models stream', { ROUTE: 'rotation/turns' });
   expect(exitCode, text).toBe(0);
   expect(text).toContain('may have missed that of oak/oak-1 and elm/elm-1');
+});
+
+test('one shard runs the command, and merge and the history need none', async () => {
+  await using cluster = await aCluster(2);
+  for (const node of cluster.nodes) node.script([CUT_TITLE]);
+  const shard = (index: number) => cluster.gate('title', {}, ['--shard', `${index}/2`, '--seed', 'same', '--record', `${index}.ndjson`]);
+  const shards = [await shard(1), await shard(2)];
+  expect(shards.map(({ text }) => text.includes('your tests on n')).toSorted()).toEqual([false, true]);
+  const merged = await cluster.run(['merge', '1.ndjson', '2.ndjson', '--record', 'merged/run.ndjson']);
+  expect(merged).toMatchObject({ exitCode: 1, text: expect.stringContaining('ERROR Your tests (node) fail') });
+  expect((await cluster.run(['history', 'merged'])).text).toContain('Your tests (node) fail');
 });
 
 test('a nightly run may consist of the command alone', async () => {
@@ -114,6 +161,7 @@ test('a member whose reply only the tests reject is the suspect', async () => {
   expect(exitCode, text).toBe(1);
   expect(text).toContain('Your tests (node) fail with provider elm');
   expect(text).toContain('fails with elm/elm-1, and passes with oak/oak-1');
+  expect(await cluster.start(...REPRODUCE)).toMatchObject({ exitCode: 64, all: expect.stringContaining('No test was written') });
 });
 
 test('a member that rejects a chat gets a warning, and the tests get the reply of the route', async () => {
@@ -180,16 +228,17 @@ test('--plan gives the chats for each chat of the command, and --identity leaves
   expect(text).toContain('same-version');
 });
 
-test.for(['SIGINT', 'SIGKILL'] as const)('%s leaves no process of the command', async (signal) => {
+test.for(['SIGINT', 'SIGKILL', '--timeout'] as const)('%s leaves no process of the command', async (ending) => {
   await using cluster = await aCluster(1);
-  const gate = execa(process.execPath, [TOOL, ...GATE, '--', ...APPLICATION, 'hang'], {
+  const options = ending === '--timeout' ? ['--timeout', '15s'] : [];
+  const gate = execa(process.execPath, [TOOL, ...GATE, ...options, '--', ...APPLICATION, 'hang'], {
     cwd: cluster.folder,
     env: cluster.env,
     reject: false,
   });
   const hasStarted = (): boolean => existsSync(join(cluster.folder, 'pids.json')) && cluster.read('pids.json') !== '';
   await expect.poll(hasStarted, { timeout: 120_000 }).toBe(true);
-  gate.kill(signal);
+  if (ending !== '--timeout') gate.kill(ending);
   expect((await gate).exitCode).not.toBe(0);
   const pids: readonly number[] = JSON.parse(cluster.read('pids.json'));
   // A container without an init process keeps the zombie of an orphan.
