@@ -19,6 +19,7 @@ const replyTo = async (content) => (await (await chat(content)).json()).choices[
 const tests = {
   title: async () => assert.ok(JSON.parse(await replyTo('Give a title as JSON.')).title),
   hello: () => chat('Say hello.'),
+  unknown: async () => assert.ok(!(await chat('Say hello.', { model: 'rotation/missing' })).ok),
   stream: async () => assert.match(await (await chat('Say thanks.', { stream: true })).text(), /^data: /),
   fallback: async () => assert.equal((await post('/responses', {})).status, 404),
   models: async () => assert.ok((await fetch(`${OPENAI_BASE_URL}/models`, { headers: { authorization: `Bearer ${OPENAI_API_KEY}` } })).ok),

@@ -39,18 +39,22 @@ function routeOf(cluster: Cluster, id: string, model: string, calls: readonly Sp
   };
 }
 
-/** Returns the routes that only specs declare, one for each model. They hold nothing of a spec's request but its model. */
-export const specRoutesOf = memoizePerObject((cluster: Cluster): readonly Route[] => {
-  const listedModels = routesExpectedToSucceed(cluster).flatMap(({ model }) => parseModel(model) ?? []);
+/** Returns a route for each model that only these calls declare. It holds nothing of their requests but the model. */
+export function routesOfCalls(cluster: Cluster, allCalls: readonly SpecCall[], known: readonly Route[] = []): readonly Route[] {
+  const listedModels = [...routesExpectedToSucceed(cluster), ...known].flatMap(({ model }) => parseModel(model) ?? []);
   const listedNames = new Set(listedModels.map((model) => modelName(model)));
-  const calls = specCalls(cluster).filter((call) => declaresRoute(cluster, call) && !listedNames.has(modelName(call.model)));
+  const calls = allCalls.filter((call) => declaresRoute(cluster, call) && !listedNames.has(modelName(call.model)));
   const routes: Route[] = [];
   for (const [name, sameModel] of Object.entries(groupBy(calls, ({ model }) => modelName(model)))) {
     const [first] = sameModel;
-    if (first !== undefined) routes.push(routeOf(cluster, routeIdFor(first.model, [...cluster.routes, ...routes]), name, sameModel));
+    const others = [...cluster.routes, ...known, ...routes];
+    if (first !== undefined) routes.push(routeOf(cluster, routeIdFor(first.model, others), name, sameModel));
   }
   return routes;
-});
+}
+
+/** Returns the routes that only specs declare. */
+export const specRoutesOf = memoizePerObject((cluster: Cluster): readonly Route[] => routesOfCalls(cluster, specCalls(cluster)));
 
 /**
  * Returns every route that a cluster file declares: those under `routes`, and then those that a spec's chat calls with success.

@@ -2,7 +2,7 @@ import type { Finding } from '../model/finding.js';
 import { fingerprintOf, identify, standsFor } from '../model/fingerprint.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from '../model/plural.js';
-import type { PaceWait, RunEvent } from '../record/events.js';
+import type { PaceWait, Planned, RunEvent } from '../record/events.js';
 import { oneLine } from './one-line.js';
 import { firstPaceWaitText, paceWaitText } from './pace-text.js';
 import { terminalText } from './terminal-text.js';
@@ -101,7 +101,7 @@ export function createProgress(out: ProgressStream): Progress {
     }
   };
   let waitingNotices = 0;
-  let isPlanned = false;
+  let lastPlan: Planned | undefined;
   let lastTarget = '';
   let waitingFor: readonly string[] = [];
   let paceWait: string | undefined;
@@ -172,9 +172,12 @@ export function createProgress(out: ProgressStream): Progress {
         if (!kept.some((whole) => standsFor(whole, fingerprintOf(finding)))) note(`withdrawn: ${oneLine(finding.title)}`);
     },
     event(event) {
-      if (event.type === 'planned' && isPlanned) note('the cause is not proven yet, so more tests will run');
-      else if (event.type === 'planned') {
-        isPlanned = true;
+      if (event.type === 'planned' && lastPlan !== undefined) {
+        const addsOnlyRoutes = event.commandRoutes !== undefined && lastPlan.commandRoutes === undefined;
+        if (!addsOnlyRoutes) note('the cause is not proven yet, so more tests will run');
+        lastPlan = event;
+      } else if (event.type === 'planned') {
+        lastPlan = event;
         note(`running ${plural(event.cells.length, 'test')}`);
         if (out.isTTY !== true) logTimer = setInterval(logCount, LOG_INTERVAL_MS).unref();
       } else if (event.type === 'contract-decided') note(event.why);

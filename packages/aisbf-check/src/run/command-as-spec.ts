@@ -1,5 +1,6 @@
 import { omit } from 'es-toolkit';
 import { z } from 'zod';
+import type { Route } from '../cluster-file/cluster.js';
 import { modelInPath } from '../contracts/provider-endpoints.js';
 import type { RunView } from '../judge/run-view.js';
 import { commandSpecOf } from '../model/command-probe.js';
@@ -31,26 +32,38 @@ function withForcedCall(spec: Spec, step: SpecStep, defect: unknown): SpecStep {
   return { ...step, expect: [{ kind: 'toolCall', name, ...ofArguments, at: step.at }] };
 }
 
-/**
- * Returns the run as if a spec had sent the request that made the command fail, so that a lab can repeat it without the command.
- * If only the command's own assertions have rejected a reply, the run stays as it is.
- */
-export function withCommandAsSpec(view: RunView): RunView {
-  const { cluster } = view.ctx;
-  const command = commandSpecOf(cluster);
-  const tests = view.cases.filter(({ test }) => test.check === SPECS_CHECK && test.part === command?.name);
+function decidingSpecOf(view: RunView, command: Spec): Spec | undefined {
+  const tests = view.cases.filter(({ test }) => test.check === SPECS_CHECK && test.part === command.name);
   const { data } = tests.find(({ result }) => 'decidingRequest' in result.data)?.result ?? {};
   const deciding = decidingSchema.safeParse(data?.['decidingRequest']).data;
   const outcome = deciding && view.responses.get(deciding.event)?.outcome;
   const event = outcome?.kind === 'answered' && outcome.answer.kind === 'command' ? outcome.answer : undefined;
-  if (command === undefined || event?.did !== 'request') return view;
+  if (event?.did !== 'request') return undefined;
   const request = decidingSpec(event.spec, deciding?.missed);
-  const spec: Spec = {
+  return {
     ...omit(request, ['isRelayed', 'mayFreezeConfig']),
     name: command.name,
     at: { ...command.at, text: command.name },
     steps: request.steps.map((step) => asChat(view, request, withForcedCall(request, step, data?.['forcedCall']))),
   };
-  const specs = (cluster.specs ?? []).map((one) => (one === command ? spec : one));
+}
+
+/** A check can fail in the lab on a route of the command only if a spec declares that route there. */
+function specOfRoute(command: Spec, { model }: Route): Spec {
+  const at = { ...command.at, text: model };
+  const step: SpecStep = { action: { kind: 'chat', model, fields: {} }, effect: 'spends', on: 'same', expect: [], captures: [], at };
+  return { ...omit(command, ['isCommand']), name: `a chat with ${model}`, at, steps: [step] };
+}
+
+/**
+ * Returns the run as if specs had called the command's routes, and had sent the request that made it fail. A lab can then repeat the run
+ * without the command. If only the command's own assertions have rejected a reply, its test stays that of a command.
+ */
+export function withCommandAsSpec(view: RunView): RunView {
+  const { cluster } = view.ctx;
+  const command = commandSpecOf(cluster);
+  if (command === undefined) return view;
+  const ofRoutes = (view.record.planned?.commandRoutes ?? []).map((route) => specOfRoute(command, route));
+  const specs = (cluster.specs ?? []).flatMap((one) => (one === command ? [decidingSpecOf(view, command) ?? command, ...ofRoutes] : one));
   return { ...view, ctx: { ...view.ctx, cluster: { ...cluster, specs } } };
 }

@@ -1,4 +1,5 @@
 import { omit, uniq } from 'es-toolkit';
+import { needsCommand } from '../checks/spec-route-cases.js';
 import { DEFAULT_CLUSTER_FILE } from '../cluster-file/find-cluster-file.js';
 import { isOfCommand } from '../diagnose/facts/spec-cases.js';
 import { observationsOf } from '../judge/observer/timing-failures.js';
@@ -35,7 +36,8 @@ function gateCommand(run: Assessment, file: string, isAnonymous: boolean): strin
   const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
   const target = file === DEFAULT_CLUSTER_FILE ? {} : { file };
   const { specs, identities } = view.ctx.cluster;
-  if (cases.some(isOfCommand)) return toolCommand({ ...target, specs, identities }, 'gate', ...allowOption(['spends']));
+  if (cases.some((judged) => isOfCommand(judged) || needsCommand(view.ctx, judged.test)))
+    return toolCommand({ ...target, specs, identities }, 'gate', ...allowOption(['spends']));
   const selection = areSpecsEnough
     ? uniq(cases.flatMap((judged) => specNameOf(judged) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
     : ['--check', shellQuote(uniq(cases.map(({ test }) => test.check)).join(','))];

@@ -1,3 +1,4 @@
+import { needsCommand } from '../../checks/spec-route-cases.js';
 import { opensslProxy, proxyOption } from '../../cluster-file/proxy-arguments.js';
 import { targetAddressOf } from '../../cluster-file/target-address.js';
 import { globalIdentities, userIdentities } from '../../engine/nodes.js';
@@ -144,6 +145,7 @@ export interface Selection {
 }
 
 export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
+  const keepsCommand = view.cases.some(({ test }) => checks?.includes(test.check) && needsCommand(view.ctx, test));
   const filterOptions = [
     ...(checks === undefined ? [] : ['--check', shellQuote(checks.join(','))]),
     ...(identity === undefined ? [] : ['--identity', shellQuote(identity)]),
@@ -152,7 +154,7 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
   return toolCommand(
     view.ctx.cluster,
     'diagnose',
-    ...filterOptions,
+    ...(keepsCommand ? [] : filterOptions),
     ...permissionsOfRun(view.ctx.cluster),
     ...proxyOption(view.ctx.cluster),
     ...(filterOptions.length === 0 ? [] : ['--all']),

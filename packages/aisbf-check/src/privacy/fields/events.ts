@@ -48,6 +48,7 @@ export const PLANNED_FIELDS = {
   cells: KEEP,
   leftOut: KEEP,
   sharesChats: KEEP,
+  commandRoutes: KEEP,
   notApplicable: { service: 'keep', export: 'rewrite' },
   worstCase: KEEP,
   share: KEEP,
