@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
+import { DEFAULT_RELEASE, RELEASES } from 'fake-aisbf/releases';
 import { buildAtomically } from '../../../processes/build-atomically.js';
 import { LabUsageError } from '../../../support/errors.js';
 import { findPython } from './find-python.js';
@@ -48,7 +48,7 @@ async function installEnvironment(paths: InstallPaths, log: (line: string) => vo
     const python = join(draft, 'bin', 'python');
     log('making a Python environment');
     await run('make a Python environment', systemPython, ['-m', 'venv', draft]);
-    log('installing what released AISBF needs (65 packages, about 50 MB)');
+    log('installing what released AISBF needs (64 packages, about 50 MB)');
     const pip = ['-m', 'pip', 'install', '-q', '--no-input', '--no-deps', '--no-compile', '-r', requirementsFile()];
     await run('install what released AISBF needs', python, pip);
     log('compiling');
@@ -85,6 +85,8 @@ export async function installReal({ releases = [DEFAULT_RELEASE], log }: Install
     // The environment may exist although the Python that it links to has been removed.
     await rm(paths.environment, { recursive: true, force: true });
     await installEnvironment(paths, log);
+    // Nodes write no bytecode, and an installed release may have been compiled for another Python.
+    for (const { release } of RELEASES) if (existsSync(paths.release(release))) await compile(paths.python, paths.release(release));
   }
   for (const version of releases) if (!existsSync(paths.share(version))) await installRelease(paths, version, log);
   log(`AISBF ${releases.join(', ')} ready in ${paths.cache}`);
