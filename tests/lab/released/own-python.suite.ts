@@ -8,7 +8,7 @@ import { DEFAULT_RELEASE, releaseBefore } from '../../../packages/fake-aisbf/src
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { cacheFolder } from '../../../packages/lab/src/components/nodes/released/cache-folder.js';
 import { ownBuild } from '../../../packages/lab/src/components/nodes/released/installation.js';
-import { places } from '../../../packages/lab/src/components/nodes/released/places.js';
+import { places, requirementsFile } from '../../../packages/lab/src/components/nodes/released/places.js';
 import { planDrill } from '../../../packages/lab/src/uses/drill/plan.js';
 import { provider, rotation } from '../../support/team-labs.js';
 
@@ -87,7 +87,8 @@ test('an editable install runs from its checkout, and is not imported to read it
   for (const name of ['main.py', 'pyproject.toml']) await writeFile(path('checkout', name), '');
   const source = `open(${JSON.stringify(path('imported'))}, "w")\n__version__ = "1.2.3.dev4"\n`;
   await writeFile(path('checkout', 'aisbf', '__init__.py'), source);
-  expect(ownBuild(await environmentWith('editable', [path('checkout')]))).toMatchObject({ release: '1.2.3', folder: path('checkout') });
+  const editable = await environmentWith('editable', [path('checkout'), places().packages]);
+  expect(ownBuild(editable)).toMatchObject({ release: '1.2.3', folder: path('checkout') });
   expect(existsSync(path('imported'))).toBe(false);
 });
 
@@ -95,6 +96,15 @@ test.each([['lab'], ['drill', '--config', 'aisbf'], ['reproduce', 'run.ndjson']]
   // The team's folder `aisbf` in the working directory must not pass for the package.
   const { exitCode, stderr } = await run([...words, '--python', places().python]);
   expect(stderr).toMatch(/Failed to find AISBF with .*: it has no package aisbf\. Please name the Python/);
+  expect(exitCode).toBe(64);
+});
+
+test('an environment without the dependencies of AISBF is refused, with the command that installs them', async () => {
+  const bare = await environmentWith('bare env', [places().release(DEFAULT_RELEASE)]);
+  const { exitCode, stderr } = await run(['lab', '--python', bare, '--config', 'aisbf']);
+  expect(stderr).toContain('the environment lacks fastapi and pydantic');
+  expect(stderr).toContain(`'${bare}' -m ensurepip && '${bare}' -m pip install --no-deps -r `);
+  expect(stderr).toContain(requirementsFile());
   expect(exitCode).toBe(64);
 });
 
