@@ -81,5 +81,6 @@ test('reproduce takes the release from the record, on which a disabled member do
     'repro',
   );
   expect([exitCode, stdout], stderr).toEqual([0, expect.stringContaining('REPRODUCED with your files')]);
+  expect(stderr).toMatch(/^reproduce: AISBF 0\.100\.0 is not on PyPI\. .* --python\. Without it, the lab has only fake nodes/);
   expect(JSON.parse(await readFile(join(project.folder, 'repro', 'regression.json'), 'utf8')).spec.release).toBe(RELEASE);
 });

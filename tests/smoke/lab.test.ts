@@ -14,6 +14,7 @@ test('lab runs a diagnosis against a fault, and reproduce finds that fault from 
 
   const reproduced = await workspace.run('reproduce', 'run.ndjson', '--engine', 'native', '--json');
   expect(reproduced.exitCode, reproduced.stderr).toBe(0);
+  expect(reproduced.stderr).not.toContain('--python');
   expect(JSON.parse(reproduced.stdout)).toMatchObject({ best: { faults: [FAULT], findsTheSame: true } });
 });
 
