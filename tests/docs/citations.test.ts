@@ -52,8 +52,9 @@ test('every fact of the contract, the fake node and the conformance suite cites 
   expect(missing(facts.flatMap(citedIn))).toEqual([]);
 });
 
-test('every link to a heading of a page leads to that heading', () => {
-  const anchors = (page: string): readonly string[] => [...read(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => anchorOf(heading));
+test('every link to a heading or a table row leads to it', () => {
+  const anchors = (page: string): readonly string[] =>
+    [...read(page).matchAll(/^#+ (.*)$|<a id="([\w-]+)">/gm)].map(([, heading = '', row]) => row ?? anchorOf(heading));
   const links = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'tests/README.md', ...filesIn('docs', '.md')].flatMap(
     (page) =>
       [...read(page).matchAll(/\]\((?<to>[^)#\s:]*)#(?<anchor>[^)\s]+)\)/g)].map(({ groups: { to = '', anchor = '' } = {} }) => ({

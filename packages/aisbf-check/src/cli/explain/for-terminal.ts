@@ -12,9 +12,13 @@ const CHECK_LINK = /\([\w./-]*\/checks\/\w+\/([\w-]+)\/README\.md\)/g;
 
 const ANCHOR_LINK = /\[([^\]]+)\]\(#[\w-]*\)/g;
 
+/** Matches the target of a link to a table row. */
+const ROW_ANCHOR = /<a id="[\w-]+"><\/a>/g;
+
 /** Replaces each link to another page with the command that prints that page. */
 const linksToCommands = (text: string): string =>
   text
+    .replace(ROW_ANCHOR, '')
     .replace(ANCHOR_LINK, '$1')
     .replace(INTERNAL_LINK, '$1 (`docs/$2` in the source repository)')
     .replace(CHECK_LINK, '($1.md)')

@@ -6,6 +6,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { balancerErrorsOf, mayComeFromAccessProxy, redirectOf } from '../facts/balancer-errors.js';
 import { exchangesWith } from '../facts/exchanges.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
+import { withSetting } from '../phrases/balancer-settings.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
@@ -79,7 +80,10 @@ export function adviceThatKeepsLogin(view: RunView, claim: Claim): string | unde
     return `${possibleRejection(entry)} Open ${redirect.address}. If it is not a page of that proxy, find the balancer's rule that redirects API requests to it.`;
   const asksForLogin = errors.some(({ http }) => http.status === 401) || majorityErrorClass(errors)?.id === 'credentials';
   if (!asksForLogin) return undefined;
-  return `${possibleRejection(entry)} Find the rule that makes the balancer ask for its own login (\`auth_basic\` or \`auth_request\` in nginx), and check that it accepts the declared headers.`;
+  return withSetting(
+    'Login',
+    `${possibleRejection(entry)} Find the rule that makes the balancer ask for its own login (such as \`auth_request\` in nginx), and check that it accepts the declared headers.`,
+  );
 }
 
 /** Adds to the usual first check what to do if an access proxy wrote the errors. */

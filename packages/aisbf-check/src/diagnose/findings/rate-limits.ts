@@ -11,6 +11,7 @@ import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparis
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect, settingSuspect } from '../facts/suspects.js';
+import { withSetting } from '../phrases/balancer-settings.js';
 import { distinctValues, factIfDefined, joinDistinct, listFromFailures, noFacts } from '../phrases/fact-text.js';
 import { singleIdentityFact } from '../phrases/identity-text.js';
 import type { FindingDefinition, Match } from './definition.js';
@@ -62,7 +63,10 @@ export const nodeRateLimits = {
     'by-proxy': {
       when: isLimitedByProxy,
       title: 'A proxy in front of {suspect} rate-limits clients',
-      firstCheck: "Read the rate limit of the proxy on {suspect}'s machine (nginx: limit_req); other nodes have none, or a higher one.",
+      firstCheck: withSetting(
+        'Rate limit',
+        "Read the rate limit of the proxy on {suspect}'s machine (such as `limit_req` in nginx); other nodes have none, or a higher one.",
+      ),
     },
   },
 } as const satisfies FindingDefinition;

@@ -1,5 +1,6 @@
 import type { QuotedErrorClass } from '../../model/error-classes.js';
 import type { LikelyCause } from '../../model/finding.js';
+import { withSetting } from './balancer-settings.js';
 
 /** The names of the components that take part in an error, for use in a sentence. */
 export interface Parties {
@@ -114,7 +115,10 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a rejected API key',
     firstCheck: ({ caller, target, reporter, isGateway }) =>
       isGateway
-        ? `Find the rule that makes ${reporter} ask for its own login (\`auth_basic\` or \`auth_request\` in nginx), and exempt the API if applications send only their AISBF token.`
+        ? withSetting(
+            'Login',
+            `Find the rule that makes ${reporter} ask for its own login (such as \`auth_basic\` in nginx), and exempt the API if applications send only their AISBF token.`,
+          )
         : `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
   },
   'account-locked': {

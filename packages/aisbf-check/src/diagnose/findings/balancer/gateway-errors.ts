@@ -1,3 +1,4 @@
+import { withSetting } from '../../phrases/balancer-settings.js';
 import type { FindingDefinition } from '../definition.js';
 import {
   EDGE_BEFORE_BALANCER,
@@ -38,7 +39,10 @@ export const balancerReturnsErrors = {
         },
         { cause: 'a firewall or NAT between them drops idle connections', check: "compare its idle timeout with the balancer's" },
       ],
-      firstCheck: 'Compare how long the balancer keeps idle connections to the nodes with how long the nodes keep them (uvicorn: 5 s).',
+      firstCheck: withSetting(
+        'Idle connections',
+        'Compare how long the balancer keeps idle connections to the nodes with how long the nodes keep them (uvicorn: 5 s).',
+      ),
     },
     rejects: {
       title: 'Some requests are rejected through the balancer only',
@@ -86,7 +90,7 @@ export const balancerRateLimits = {
   likely: [
     {
       cause: 'the balancer limits the requests of one client',
-      check: 'check whether its log has a line for each rejection (`limiting requests` in nginx)',
+      check: 'check whether its log has a line for each rejection (such as `limiting requests` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
@@ -95,7 +99,10 @@ export const balancerRateLimits = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'harness',
-  firstCheck: "Check the balancer's per-client rate limit (nginx: limit_req) and compare it with what applications send.",
+  firstCheck: withSetting(
+    'Rate limit',
+    "Check the balancer's per-client rate limit (such as `limit_req` in nginx) and compare it with what applications send.",
+  ),
   outranks: ['balancer-fails'],
 } as const satisfies FindingDefinition;
 
@@ -114,6 +121,9 @@ export const balancerTimesOut = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck: "Compare the balancer's response timeout (proxy_read_timeout in nginx, timeout server in HAProxy) with the slowest route.",
+  firstCheck: withSetting(
+    'Timeouts',
+    "Compare the balancer's response timeout (such as `proxy_read_timeout` in nginx) with the slowest route.",
+  ),
   outranks: ['balancer-fails'],
 } as const satisfies FindingDefinition;

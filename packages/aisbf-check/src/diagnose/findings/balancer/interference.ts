@@ -4,6 +4,7 @@ import type { JudgedCase } from '../../../judge/run-view.js';
 import { isJsonList } from '../../../model/json-value.js';
 import { isBalancerReachCase, isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { withSetting } from '../../phrases/balancer-settings.js';
 import { factIfDefined, joinDistinct, joinDistinctWithAnd, noFacts } from '../../phrases/fact-text.js';
 import { misdeliveryCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -39,7 +40,10 @@ export const balancerDropsAuthorization = {
   layer: 'balancer',
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
-  firstCheck: "Look for a rule in the balancer's configuration that removes or replaces the Authorization header.",
+  firstCheck: withSetting(
+    'Request headers',
+    "Look for a rule in the balancer's configuration that removes or replaces the Authorization header.",
+  ),
   detect: {
     component: 'balancer',
     codes: ['refused'],
@@ -57,8 +61,10 @@ export const balancerLosesSessions = {
   layer: 'balancer',
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
-  firstCheck:
+  firstCheck: withSetting(
+    'Affinity',
     "The cluster file says entry.stickySessions: true. Check the balancer's session affinity, or give all nodes one session_secret.key.",
+  ),
   detect: { component: 'balancer', codes: ['session-lost'] },
   variants: {
     'shared-by-nodes': {
@@ -77,8 +83,10 @@ export const balancerLosesSessions = {
       title: "The dashboard sends browsers to a node's private address",
       severity: 'warning',
       symptom: null,
-      firstCheck:
+      firstCheck: withSetting(
+        'Request headers',
         'Make the balancer set X-Forwarded-Host and X-Forwarded-Proto. Without them, a node redirects to the address of its own socket.',
+      ),
       detect: { component: 'balancer', codes: ['redirects-to-node'] },
     },
   },
@@ -90,7 +98,7 @@ export const balancerMisdeliversResponses = {
   likely: [
     {
       cause: 'the balancer caches or mixes up private responses',
-      check: 'search its configuration for a response cache (`proxy_cache` in nginx)',
+      check: 'search its configuration for a response cache (such as `proxy_cache` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
@@ -99,8 +107,10 @@ export const balancerMisdeliversResponses = {
   layer: 'balancer',
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
-  firstCheck:
+  firstCheck: withSetting(
+    'Response cache',
     'Request one URL twice through the balancer: with a token, then without. If the second response is not 401, switch off its cache.',
+  ),
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',
@@ -131,7 +141,7 @@ export const balancerRepeatsChats = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Check the balancer's retry policy: it must not resend a POST that a node has already received.",
+  firstCheck: withSetting('Retries', "Check the balancer's retry policy: it must not resend a POST that a node has already received."),
   detect: {
     component: 'balancer',
     codes: ['executed-twice'],
@@ -149,7 +159,7 @@ export const balancerReplacesErrors = {
   likely: [
     {
       cause: 'an error-page rule of the balancer covers the API',
-      check: 'search its configuration for that rule (`error_page` or `try_files` in nginx)',
+      check: 'search its configuration for that rule (such as `error_page` or `try_files` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
@@ -158,8 +168,10 @@ export const balancerReplacesErrors = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
+  firstCheck: withSetting(
+    'Error pages',
     "Look at the error-page rule of the balancer or the edge in front of it. A fallback to a web application's index page must not cover /api/.",
+  ),
   detect: { component: 'balancer', codes: ['error-replaced'] },
 } as const satisfies FindingDefinition;
 
@@ -175,7 +187,7 @@ export const allowedOriginDoubled = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Look for a rule in the balancer's configuration that adds Access-Control-Allow-Origin.",
+  firstCheck: withSetting('CORS header', "Look for a rule in the balancer's configuration that adds Access-Control-Allow-Origin."),
   detect: {
     component: 'balancer',
     codes: ['origin-doubled'],
@@ -185,7 +197,7 @@ export const allowedOriginDoubled = {
     node: {
       title: 'Browsers reject responses from {suspect}: duplicate CORS header',
       layer: 'node',
-      firstCheck: 'Look for a rule that adds Access-Control-Allow-Origin in the proxy in front of {suspects}.',
+      firstCheck: withSetting('CORS header', 'Look for a rule that adds Access-Control-Allow-Origin in the proxy in front of {suspects}.'),
       detect: { component: 'node', codes: ['origin-doubled'], facts: allowedOriginFacts },
     },
   },

@@ -1,3 +1,4 @@
+import { withSetting } from '../../phrases/balancer-settings.js';
 import type { PossibleCause, Variant } from '../definition.js';
 
 // A run cannot distinguish the balancer from a proxy in front of it or behind it, so those proxies are possible causes too.
@@ -14,7 +15,7 @@ export const EDGE_BEFORE_BALANCER: PossibleCause = {
 
 const FULL_QUEUE: PossibleCause = {
   cause: "the balancer's connection limit is reached, and requests time out in its queue",
-  check: 'check whether HAProxy logs the termination state sQ; compare `scur` with `slim` in `show stat`',
+  check: 'compare its open connections with the limit (such as `scur` and `slim` in `show stat` of HAProxy)',
 };
 
 const EJECTED_NODES: PossibleCause = {
@@ -30,8 +31,10 @@ const NO_ROUTE: PossibleCause = {
 /** A gateway reports these errors if its upstream fails. */
 export const UPSTREAM_ERRORS = ['server-error', 'timeout', 'no-connection', 'broken-connection'] as const;
 
-const NO_UPSTREAM_CHECK =
-  "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.";
+const NO_UPSTREAM_CHECK = withSetting(
+  'Health check',
+  "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.",
+);
 
 /** A balancer without a healthy node responds at once, so ejected nodes come first. */
 export const noUpstreamWording: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
@@ -43,6 +46,8 @@ export const failingStreamsWording = {
   title: 'Every stream fails through the balancer, but other chats pass',
   symptom: null,
   adviceFits: [...UPSTREAM_ERRORS, 'protocol', 'forbidden'],
-  firstCheck:
-    'Check whether the balancer passes chunked responses and `text/event-stream` (`proxy_http_version 1.1` in nginx), and whether a filter needs the whole body.',
+  firstCheck: withSetting(
+    'Buffering',
+    'Check whether the balancer passes chunked responses and `text/event-stream`, and whether a filter needs the whole body.',
+  ),
 } as const satisfies Variant;

@@ -3,6 +3,7 @@ import { dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, n
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { withSetting } from '../../phrases/balancer-settings.js';
 import { factIf, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, failuresOfNodes } from '../effects.js';
@@ -194,7 +195,10 @@ export const nodeOfAnotherEnvironment = {
     'token-from-proxy': {
       when: getsTokenFromProxy,
       title: '{suspect} reports an unknown token even for requests without one',
-      firstCheck: 'Look for a proxy in front of {suspect} that sets the Authorization header (`proxy_set_header` in nginx).',
+      firstCheck: withSetting(
+        'Request headers',
+        'Look for a proxy in front of {suspect} that sets the Authorization header (such as `proxy_set_header` in nginx).',
+      ),
     },
     'declared-neighbour': {
       title: 'The address of {suspect} points to a node in {environment}',

@@ -9,6 +9,7 @@ import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { failedControlChats, nodesFailingEveryChat } from '../../facts/nodes-failing-chats.js';
 import { providerSuspect } from '../../facts/suspects.js';
+import { withSetting } from '../../phrases/balancer-settings.js';
 import { distinctValues, factIfDefined, joinDistinct, noFacts } from '../../phrases/fact-text.js';
 import { healthLoopCommand } from '../../phrases/follow-up.js';
 import { uncachedChatCommand } from '../../phrases/safe-commands.js';
@@ -217,7 +218,7 @@ export const nodeProxyReturnsErrors = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   adviceFits: [...UPSTREAM_ERRORS, 'forbidden', 'not-found'],
-  firstCheck: 'Read the error log of the proxy in front of {suspect} (sidecar, nginx on its machine) for one of these errors.',
+  firstCheck: 'Read the error log of the proxy in front of {suspect} (a sidecar, or a web server on its machine) for one of these errors.',
   variants: {
     'replaces-pages': {
       title: {
@@ -225,8 +226,10 @@ export const nodeProxyReturnsErrors = {
         several: 'Proxies in front of {suspects} replace their error responses',
       },
       adviceFits: 'any',
-      firstCheck:
-        "Switch the proxy's own error pages off for the API (`proxy_intercept_errors off` in nginx): clients need the node's JSON.",
+      firstCheck: withSetting(
+        'Error pages',
+        "Switch the proxy's own error pages off for the API (such as `proxy_intercept_errors` in nginx): clients need the node's JSON.",
+      ),
     },
     'closes-paths': {
       title: 'Proxies in front of the nodes block paths that checks need',

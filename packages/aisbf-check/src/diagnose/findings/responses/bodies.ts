@@ -1,6 +1,7 @@
 import { casesOfCheck, dataFieldIs, dataString, failsWith, hasCode } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { hasNode, isDirect } from '../../facts/case-kinds.js';
+import { withSetting } from '../../phrases/balancer-settings.js';
 import {
   factIfDefined,
   firstDistinctLines,
@@ -72,8 +73,10 @@ export const requestSizeLimited = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
-    "Check the balancer's request body limit (nginx: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
+  firstCheck: withSetting(
+    'Body size',
+    "Check the balancer's request body limit (such as `client_max_body_size` in nginx, 1 MB by default). It must be at least {declared} bytes.",
+  ),
   detect: {
     component: 'balancer',
     codes: ['size-refused'],
@@ -87,8 +90,10 @@ export const requestSizeLimited = {
         several: '{suspects} refuse large requests that the other nodes accept',
       },
       layer: 'node',
-      firstCheck:
-        "Compare the request body limit in front of {suspects} with the other nodes' (nginx or sidecar on the machine: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
+      firstCheck: withSetting(
+        'Body size',
+        "Compare the request body limit in front of {suspects} with the other nodes' (such as `client_max_body_size` in nginx, 1 MB by default). It must be at least {declared} bytes.",
+      ),
       detect: {
         component: 'node',
         codes: ['size-refused'],
@@ -107,8 +112,10 @@ export const requestSizeLimited = {
     },
     'no-buffer': {
       refinesWhen: isRefusedWith(500),
-      firstCheck:
-        'Read the error log of the proxy: can it write to its temporary folder for request bodies (`client_body_temp_path` in nginx)? A configured limit would return 413.',
+      firstCheck: withSetting(
+        'Temporary files',
+        'Read the error log of the proxy: can it write to its temporary folder for request bodies (such as `client_body_temp_path` in nginx)? A configured limit would return 413.',
+      ),
     },
     firewall: {
       refinesWhen: isRefusedWith(403),
@@ -174,8 +181,10 @@ export const responsesCorrupted = {
       ],
       layer: 'balancer',
       symptom: null,
-      firstCheck:
-        "Read the balancer's error log: can it write to its temporary folder (`proxy_temp_path` in nginx), and is that disk full?",
+      firstCheck: withSetting(
+        'Temporary files',
+        "Read the balancer's error log: can it write to its temporary folder (such as `proxy_temp_path` in nginx), and is that disk full?",
+      ),
       detect: {
         component: 'balancer',
         codes: ['truncated'],

@@ -6,6 +6,7 @@ import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { isCutStream } from '../../facts/cut-stream.js';
 import { decisiveExchange } from '../../facts/exchanges.js';
 import { failsDirectlyToo, passesOnSomeNode, sameCaseOnEachNode } from '../../facts/node-comparisons.js';
+import { withSetting } from '../../phrases/balancer-settings.js';
 import { factIfDefined, firstDistinctLines, joinDistinct } from '../../phrases/fact-text.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -65,7 +66,7 @@ export const balancerBuffersStreams = {
   id: 'balancer-buffers-streams',
   title: 'Streams through the balancer arrive all at once (buffered)',
   likely: [
-    { cause: 'the balancer buffers or compresses responses', check: 'check whether nginx lacks `proxy_buffering off`' },
+    { cause: 'the balancer buffers or compresses responses', check: 'search its configuration for buffering and compression' },
     PROXY_BEHIND_BALANCER,
     EDGE_BEFORE_BALANCER,
   ],
@@ -73,7 +74,10 @@ export const balancerBuffersStreams = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Find the proxy on this path that buffers responses, starting with the balancer (nginx: proxy_buffering).',
+  firstCheck: withSetting(
+    'Buffering',
+    'Find the proxy on this path that buffers responses, starting with the balancer (such as `proxy_buffering` in nginx).',
+  ),
   detect: {
     component: 'balancer',
     codes: ['buffered'],
@@ -93,7 +97,7 @@ export const balancerBuffersStreams = {
     compressed: {
       ...BY_COMPRESSION,
       title: 'Compression holds back streams through the balancer',
-      firstCheck: 'Exclude text/event-stream from compression in the balancer, or in the edge in front of it.',
+      firstCheck: withSetting('Compression', 'Exclude text/event-stream from compression in the balancer, or in the edge in front of it.'),
     },
   },
 } as const satisfies FindingDefinition;
@@ -108,8 +112,10 @@ export const nodeBuffersStreams = {
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
-    'Look for a proxy in front of {suspect} (sidecar, nginx on its machine) and turn its response buffering off (nginx: proxy_buffering off).',
+  firstCheck: withSetting(
+    'Buffering',
+    'Look for a proxy in front of {suspect} (a sidecar, or a web server on its machine) and turn its response buffering off.',
+  ),
   detect: {
     component: 'node',
     codes: ['buffered'],
@@ -129,7 +135,7 @@ export const nodeBuffersStreams = {
     compressed: {
       ...BY_COMPRESSION,
       title: { one: 'Compression holds back streams from {suspect}', several: 'Compression holds back streams from {suspects}' },
-      firstCheck: 'Exclude text/event-stream from compression in the proxy in front of {suspects}.',
+      firstCheck: withSetting('Compression', 'Exclude text/event-stream from compression in the proxy in front of {suspects}.'),
     },
   },
 } as const satisfies FindingDefinition;
@@ -146,7 +152,10 @@ export const balancerCutsStreams = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Check that the balancer's idle timeout, response timeout and response size limit allow a long stream.",
+  firstCheck: withSetting(
+    'Timeouts',
+    "Check that the balancer's idle timeout, response timeout and response size limit allow a long stream.",
+  ),
   detect: {
     component: 'balancer',
     where: (judged, view) => isCutStream(view, judged) && isCausedByBalancer(judged, view),
@@ -171,8 +180,10 @@ export const nodeCutsStreams = {
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
-    "Look for a proxy in front of {suspect} (sidecar, nginx on its machine) and compare its time and size limits with another node's.",
+  firstCheck: withSetting(
+    'Timeouts',
+    "Look for a proxy in front of {suspect} (a sidecar, or a web server on its machine) and compare its time and size limits with another node's.",
+  ),
   detect: {
     component: 'node',
     // If the stream is cut on every node, the provider is the cause.
