@@ -194,6 +194,21 @@ test('a chat that its provider denies never goes through the route, and so locks
     expect(await (await fetch(`${url}/api/v1/providers/health`, { headers })).json()).toMatchObject({ oak: { status: 'ok' } });
 });
 
+test('a spare stands in for a route whose first choice rejects its key, as it does for a spec', async () => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([{ when: { provider: 'oak' }, status: 401 }, TITLE]);
+  const { exitCode, text } = await cluster.gate('title');
+  expect(exitCode, text).toBe(0);
+  expect(text).toMatch(/WARNING Provider oak .* 401 .* gave the tests to the spare directly/);
+});
+
+test('a stream has no result while its first choice is down, and a plain chat passes with the spare', async () => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([{ when: { provider: 'oak' }, status: 500 }, TITLE]);
+  expect(await cluster.gate('title')).toMatchObject({ exitCode: 0 });
+  expect(await cluster.gate('stream')).toMatchObject({ exitCode: 2, text: expect.stringContaining('has served no stream') });
+});
+
 test('a route whose members are unknown gets no chat, and the test has no result', async () => {
   await using cluster = await aCluster(2, { hasGlobalToken: false });
   const { exitCode, text } = await cluster.gate('hello');
