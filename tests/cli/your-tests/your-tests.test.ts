@@ -1,5 +1,8 @@
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { symlink } from 'node:fs/promises';
+import { createServer, request as send } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { allChecks, assess, assessmentFor, readRecord, withCommandAsSpec } from 'aisbf-check/runs';
 import { attempt } from 'es-toolkit';
@@ -260,4 +263,40 @@ test.for(['SIGINT', 'SIGKILL', '--timeout'] as const)('%s leaves no process of t
   const isZombie = (pid: number): boolean => /\) Z /.test(attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'))[1] ?? '');
   const isRunning = (pid: number): boolean => attempt(() => process.kill(pid, 0))[1] === true && !isZombie(pid);
   await expect.poll(() => pids.filter(isRunning), { timeout: 30_000 }).toEqual([]);
+});
+
+test('Ctrl-C beside a command still sends each clean-up step of a spec', async () => {
+  await using cluster = await aCluster(1);
+  const deleted: unknown[] = [];
+  const { promise: isReading, resolve } = Promise.withResolvers<void>();
+  await using front = createServer((request, response) => {
+    const { url = '', method, headers } = request;
+    if (!url.includes('/thing')) {
+      const forwarded = send(`${cluster.nodes[0]?.url}${url}`, { method, headers }, (reply) =>
+        reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers)),
+      );
+      request.pipe(forwarded.on('error', () => response.destroy()));
+      return;
+    }
+    if (method === 'DELETE') deleted.push(url.split('/')[5]);
+    if (method === 'GET') resolve();
+    else response.setHeader('content-type', 'application/json').end('{}');
+  }).listen(0, '127.0.0.1');
+  await once(front, 'listening');
+  const file = JSON.parse(cluster.read('aisbf-check.yaml'));
+  const spec = {
+    ...{ name: 'writes', as: 'app', mayForwardToken: true },
+    steps: [{ request: 'POST /api/u/app/thing', json: { id: '{{unique}}' } }, { request: 'GET /api/u/app/thing' }],
+    cleanup: ['first', 'second'].map((name) => ({ request: `DELETE /api/u/app/thing/${name}/{{unique}}` })),
+  };
+  const nodes = [{ id: 'n1', url: `http://127.0.0.1:${(front.address() as AddressInfo).port}` }];
+  const identities = [file.identities[0], { ...file.identities[1], harness: true }];
+  await cluster.write('aisbf-check.yaml', JSON.stringify({ nodes, identities, convergence: { inProduction: true }, specs: [spec] }));
+  const words = [...GATE, '--allow', 'spends,mutates', '--identity', 'ops', '--', ...APPLICATION, 'hello'];
+  const gate = execa(process.execPath, [TOOL, ...words], { cwd: cluster.folder, env: cluster.env, all: true, reject: false });
+  await Promise.race([isReading, gate]);
+  gate.kill('SIGINT');
+  const { all } = await gate;
+  front.closeAllConnections();
+  expect(deleted, all).toEqual(['first', 'second']);
 });
