@@ -176,6 +176,19 @@ describe('the page of a single chat that failed', () => {
     expect(page.includes('with alpha/m, streamed')).toBe(isStream);
   });
 
+  test('does not show one reply in place of another with the same beginning', async () => {
+    const specOf = (name: string) => ({ name, as: 'ops', chat: { model: 'alpha/m', prompt: name }, expect: { content: 'shipped' } });
+    const respond: Respond = ({ method, body }) => {
+      const name = /Erika|Fritz/.exec(String(body))?.[0];
+      return method === 'GET' ? { json: {} } : completion({ content: name ? `{"note": "${'x'.repeat(300)}", "end": "to ${name}"}` : 'ok' });
+    };
+    const { view, document } = await runSpecs(JSON.stringify(['Erika', 'Fritz'].map(specOf)), respond, {
+      nodeIds: ['n1'],
+      allow: ['spends'],
+    });
+    expect(String(specsSection(view, document, false)).match(/to (Erika|Fritz)/g)).toEqual(['to Erika', 'to Fritz']);
+  });
+
   test('shows the start of a stream that broke, and its error', async () => {
     const { headers = {}, text = '' } = stream([{ content: 'It is ' }, { content: 'on its' }], null);
     const page = await pageAfter(true, { headers, text: text.replace('[DONE]', '{"error":"the provider hung up"}') });

@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { html } from 'hono/html';
 import { interpretResponse } from '../../contracts/reading.js';
 import { isFailedCase } from '../../judge/result-queries.js';
@@ -27,10 +28,12 @@ const repliesByQuotation = memoizePerObject(({ cases, responses }: RunView): Rea
     const decisive = responses.get(result.evidence[0] ?? '');
     const isChat = decisive?.question.kind === 'http' && decisive.question.chat !== undefined;
     const text = isChat ? interpretResponse(decisive.question, decisive.outcome).meaning.text : undefined;
-    return text?.includes('"') ? [text] : [];
+    return text ?? [];
   });
-  const quotationsOf = (reply: string) => [quote(reply), oneLine(quote(reply))];
-  return new Map(replies.flatMap((reply) => quotationsOf(reply).map((quotation) => [quotation, shortened(reply)])));
+  const pairs = uniq(replies).flatMap((reply) => uniq([quote(reply), oneLine(quote(reply))]).map((quotation) => ({ quotation, reply })));
+  // A quotation is cut short, so replies with the same beginning share it. It then stays as it is.
+  const certain = [...Map.groupBy(pairs, ({ quotation }) => quotation).values()].flatMap((alike) => (alike.length === 1 ? alike : []));
+  return new Map(certain.filter(({ reply }) => reply.includes('"')).map(({ quotation, reply }) => [quotation, shortened(reply)]));
 });
 
 /** A result quotes a reply as a JSON string, to fit one line of a terminal. A page has room for the reply without those escapes. */
