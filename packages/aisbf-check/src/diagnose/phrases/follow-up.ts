@@ -1,4 +1,3 @@
-import { needsCommand } from '../../checks/spec-route-cases.js';
 import { opensslProxy, proxyOption } from '../../cluster-file/proxy-arguments.js';
 import { targetAddressOf } from '../../cluster-file/target-address.js';
 import { globalIdentities, userIdentities } from '../../engine/nodes.js';
@@ -144,8 +143,15 @@ export interface Selection {
   readonly spec?: string;
 }
 
+const CHECKS_THAT_CHOOSE_A_ROUTE = ['shared-cache', 'shared-database', 'isolation'];
+
+/** A filter would drop the command after `--`, and with it the routes that it gives to these checks. */
+const mayNeedCommand = ({ ctx, cases }: RunView, checks: readonly string[]): boolean =>
+  commandSpecOf(ctx.cluster) !== undefined &&
+  cases.some(({ test }) => checks.includes(test.check) && (test.route !== undefined || CHECKS_THAT_CHOOSE_A_ROUTE.includes(test.check)));
+
 export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
-  const keepsCommand = view.cases.some(({ test }) => checks?.includes(test.check) && needsCommand(view.ctx, test));
+  const keepsCommand = mayNeedCommand(view, checks ?? []);
   const filterOptions = [
     ...(checks === undefined ? [] : ['--check', shellQuote(checks.join(','))]),
     ...(identity === undefined ? [] : ['--identity', shellQuote(identity)]),
