@@ -123,6 +123,15 @@ describe('send a provider only what its route would send', () => {
     expect(textOf(outcome)).not.toContain('the spare elm');
   });
 
+  test.each([
+    ['an idle spare', 'elm', SHOP],
+    ['a disabled member', 'fir', 'rotation/gap'],
+  ])('%s that an older node finds denied gets no chat through a node that could lock it', async (_, provider, model) => {
+    const outcome = await gate({ ...MIXED, ...KEYLESS, behaviours: [denies(provider, { gives: 401 })], specs: named(model) });
+    expect(outcome.locks).toEqual({});
+    expect(callsOf(outcome, provider)).toBe(2);
+  });
+
   test('a spare serves once the first choice is down or rejects a spec, and the one behind it stays idle', async () => {
     for (const failure of [{ gives: 404 }, { gives: 400, ...ON_SPECS }]) {
       const rotations = { shop: { 'oak/large': 10, 'elm/medium': 5, 'ash/tiny': 1 } };
