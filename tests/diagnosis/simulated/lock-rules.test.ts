@@ -132,6 +132,23 @@ describe('send a provider only what its route would send', () => {
     expect(callsOf(outcome, provider)).toBe(2);
   });
 
+  test.each([
+    ['first', { n1: '0.99.87', n2: '0.99.87' }],
+    ['last', { n3: '0.99.87' }],
+  ])('nor does its other model, if the older nodes come %s', async (_, releasesOnNodes) => {
+    const rotations = { shop: CLUSTER.rotations.shop, small: { 'oak/small': 10, 'elm/small': 5 } };
+    const specs = [...named(SHOP), ...named(SMALL)];
+    const outcome = await gate({ releasesOnNodes, ...KEYLESS, rotations, specs, behaviours: [denies('elm', { gives: 401 })] });
+    expect([outcome.locks, callsOf(outcome, 'elm') > 0]).toEqual([{}, true]);
+  });
+
+  test('after a server error on an older node, a node that has disabled the member is no witness', async () => {
+    const behaviours = [denies('fir', { nodes: ['n1'] }), denies('fir', { gives: 500, ...ON_SPECS })];
+    const releasesOnNodes = { n2: '0.99.87', n3: '0.99.87' };
+    const outcome = await gate({ releasesOnNodes, ...KEYLESS, behaviours, specs: named('rotation/hidden') });
+    expect([outcome.locks, callsOf(outcome, 'fir') > 0]).toEqual([{}, true]);
+  });
+
   test('a spare serves once the first choice is down or rejects a spec, and the one behind it stays idle', async () => {
     for (const failure of [{ gives: 404 }, { gives: 400, ...ON_SPECS }]) {
       const rotations = { shop: { 'oak/large': 10, 'elm/medium': 5, 'ash/tiny': 1 } };
@@ -192,6 +209,22 @@ describe('one lock ends it', () => {
       const outcome = await gate({ locks: { n2: ['oak'] }, options });
       expect([outcome.exitCode > 0, callsOf(outcome, 'oak')]).toEqual([true, 0]);
     }
+  });
+
+  test.each<[string, Partial<Scenario>]>([
+    ['a spec', { file: ONLY_USER, specs: specsOn('oak/large', 2, { as: 'admin' }) }],
+    ['an entry of routes', { file: { ...ONLY_USER, ...routesOn('oak/large', { prompt: QUESTION }) }, specs: [] }],
+  ])('without a global token, control chats find an earlier lock before %s names the provider', async (_, keys) => {
+    const outcome = await gate({ ...KEYLESS, ...keys, locks: { n3: ['oak'] }, behaviours: [denies('oak', ON_SPECS)] });
+    expect([outcome.exitCode > 0, outcome.locks]).toEqual([true, { n3: ['oak'] }]);
+    expect(await resultOf({ ...KEYLESS, ...keys })).toEqual(GREEN);
+  });
+
+  test('a spec that expects an error of its model needs no such chat', async () => {
+    const specs = named('oak/large', { as: 'admin', expect: { status: 404 } });
+    const keys = { ...KEYLESS, specs, behaviours: [denies('oak/large', { gives: 404 })] };
+    const [blind, seeing] = [await gate({ ...keys, file: ONLY_USER }), await gate(keys)];
+    expect([blind.exitCode, callsOf(blind, 'oak')]).toEqual([seeing.exitCode, callsOf(seeing, 'oak')]);
   });
 
   test('the lock of an idle spare or of an unused provider costs no result, and an older node still calls a locked provider', async () => {
