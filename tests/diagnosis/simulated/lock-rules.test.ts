@@ -211,20 +211,9 @@ describe('one lock ends it', () => {
     }
   });
 
-  test.each<[string, Partial<Scenario>]>([
-    ['a spec', { file: ONLY_USER, specs: specsOn('oak/large', 2, { as: 'admin' }) }],
-    ['an entry of routes', { file: { ...ONLY_USER, ...routesOn('oak/large', { prompt: QUESTION }) }, specs: [] }],
-  ])('without a global token, control chats find an earlier lock before %s names the provider', async (_, keys) => {
-    const outcome = await gate({ ...KEYLESS, ...keys, locks: { n3: ['oak'] }, behaviours: [denies('oak', ON_SPECS)] });
-    expect([outcome.exitCode > 0, outcome.locks]).toEqual([true, { n3: ['oak'] }]);
-    expect(await resultOf({ ...KEYLESS, ...keys })).toEqual(GREEN);
-  });
-
-  test('a spec that expects an error of its model needs no such chat', async () => {
-    const specs = named('oak/large', { as: 'admin', expect: { status: 404 } });
-    const keys = { ...KEYLESS, specs, behaviours: [denies('oak/large', { gives: 404 })] };
-    const [blind, seeing] = [await gate({ ...keys, file: ONLY_USER }), await gate(keys)];
-    expect([blind.exitCode, callsOf(blind, 'oak')]).toEqual([seeing.exitCode, callsOf(seeing, 'oak')]);
+  test('without a global token, a spec that names a provider calls no node that the run does not test', async () => {
+    const keys = { ...KEYLESS, file: ONLY_USER, specs: specsOn('oak/large', 2, { as: 'admin' }), options: { nodes: ['n1'] } };
+    expect(await resultOf({ ...keys, behaviours: [denies('oak', { nodes: ['n3'] })] })).toEqual(GREEN);
   });
 
   test('the lock of an idle spare or of an unused provider costs no result, and an older node still calls a locked provider', async () => {

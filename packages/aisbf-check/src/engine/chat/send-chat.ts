@@ -17,7 +17,7 @@ import { type Chat, providerGroupNameOf } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
 import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { rehearseBuiltIn } from './route-rehearsal.js';
-import { findEarlierLocks, sendControlChats } from './send-controls.js';
+import { sendControlChats } from './send-controls.js';
 import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 
@@ -81,7 +81,6 @@ function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProv
     if (to.kind === 'node') yield* rehearseBuiltIn(ctx, to.id, chat);
     return providers;
   }
-  if (chat.routePrompt !== undefined && declaredRouteOf(ctx, chat)?.expect.status === 200) yield* findEarlierLocks(ctx, chat.model);
   if (chat.stream === true) yield* sendControlChats(ctx, to, routeProviders);
   return routeProviders.providers;
 }
