@@ -142,6 +142,12 @@ describe('send a provider only what its route would send', () => {
     expect([outcome.locks, callsOf(outcome, 'elm') > 0]).toEqual([{}, true]);
   });
 
+  test('nor does a disabled model of a provider that works', async () => {
+    const keys = { rotations: { shop: { 'oak/old': 20, ...CLUSTER.rotations.shop } }, disabled: ['oak/old'] };
+    const outcome = await gate({ releasesOnNodes: { n1: '0.99.87' }, ...KEYLESS, ...keys, behaviours: [denies('oak/old')] });
+    expect([outcome.locks, outcome.calls.some(({ member }) => member === 'oak/old')]).toEqual([{}, true]);
+  });
+
   test('after a server error on an older node, a node that has disabled the member is no witness', async () => {
     const behaviours = [denies('fir', { nodes: ['n1'] }), denies('fir', { gives: 500, ...ON_SPECS })];
     const releasesOnNodes = { n2: '0.99.87', n3: '0.99.87' };
