@@ -23,6 +23,7 @@ const member = (id: string, weight: number) => ({ provider_id: id, models: [{ na
 const ROTATIONS = {
   triage: { model_name: 'triage', providers: [member('oak', 10), member('elm', 1)] },
   turns: { model_name: 'turns', providers: [member('oak', 5), member('elm', 5)] },
+  spares: { model_name: 'spares', providers: [member('oak', 10), member('elm', 1), member('ash', 1)] },
 };
 
 /** Starts fake nodes of 0.100.0 in this process, and writes their cluster file. */
@@ -33,7 +34,10 @@ async function aCluster(nodeCount: number, { hasGlobalToken = true } = {}) {
     ...{ id, name: id, type: 'kilo', endpoint: `http://${id}.invalid/v1`, api_key: 'sk-made-up', api_key_required: true },
     models: [{ name: `${id}-1` }],
   });
-  await place.write('aisbf/providers.json', JSON.stringify({ providers: { oak: provider('oak'), elm: provider('elm') } }));
+  await place.write(
+    'aisbf/providers.json',
+    JSON.stringify({ providers: { oak: provider('oak'), elm: provider('elm'), ash: provider('ash') } }),
+  );
   await place.write('aisbf/rotations.json', JSON.stringify({ rotations: ROTATIONS }));
   const start = () => startFakeAisbf({ config: join(place.folder, 'aisbf'), user: 'app', release: '0.100.0' });
   const nodes = await Promise.all(Array.from({ length: nodeCount }, start));
@@ -203,6 +207,27 @@ test('a spare stands in for a route whose first choice rejects its key, as it do
   const { exitCode, text } = await cluster.gate('title');
   expect(exitCode, text).toBe(0);
   expect(text).toMatch(/WARNING Provider oak .* 401 .* gave the tests to the spare directly/);
+});
+
+test.for([
+  ['its key', { when: { provider: 'oak' }, status: 401 }],
+  ['one chat', { when: { provider: 'oak', contains: 'as JSON' }, status: 400 }],
+] as const)('if a first choice rejects %s, each of the spares that take turns must pass the tests', async ([, rejection]) => {
+  await using cluster = await aCluster(1);
+  cluster.nodes[0]?.script([rejection, TITLE]);
+  expect(await cluster.gate('title', { ROUTE: 'rotation/spares' })).toMatchObject({ exitCode: 0 });
+  for (const provider of ['ash', 'elm']) {
+    cluster.nodes[0]?.script([rejection, { when: { provider, contains: 'as JSON' }, text: 'Gladly.' }, TITLE]);
+    const { exitCode, text } = await cluster.gate('title', { ROUTE: 'rotation/spares' });
+    expect({ exitCode, text }).toMatchObject({ exitCode: 1, text: expect.stringContaining(`fails with ${provider}/${provider}-1`) });
+  }
+});
+
+test('without a global token, the tests of a direct model run on each node, also after a failed chat', async () => {
+  await using cluster = await aCluster(2, { hasGlobalToken: false });
+  expect(await cluster.gate('title', { ROUTE: 'oak/oak-1' })).toMatchObject({ exitCode: 0 });
+  cluster.nodes[0]?.script([{ when: { provider: 'oak' }, status: 500 }]);
+  expect(await cluster.gate('title stream', { ROUTE: 'oak/oak-1' })).toMatchObject({ exitCode: 1 });
 });
 
 test('a stream has no result while its first choice is down, and a plain chat passes with the spare', async () => {
