@@ -148,6 +148,14 @@ describe('send a provider only what its route would send', () => {
     expect([outcome.locks, outcome.calls.some(({ member }) => member === 'oak/old')]).toEqual([{}, true]);
   });
 
+  test("a spare's server error on an older node is compared if the newer nodes call its provider anyway", async () => {
+    const rotations = { shop: { 'elm/medium': 5, 'oak/large': 10 }, small: { 'elm/small': 10 } };
+    const keys = { releasesOnNodes: { n1: '0.99.87' }, ...KEYLESS, rotations, specs: [...named(SHOP), ...named(SMALL)] };
+    const stray = await resultOf({ ...keys, behaviours: [denies('elm', { gives: 500, times: 3, nodes: ['n1'] })] });
+    expect(stray.said.join()).not.toContain('elm');
+    expect(await gate({ ...keys, behaviours: [denies('elm/medium', { gives: 500 })] })).toMatchObject({ cooldowns: [], locks: {} });
+  });
+
   test('after a server error on an older node, a node that has disabled the member is no witness', async () => {
     const behaviours = [denies('fir', { nodes: ['n1'] }), denies('fir', { gives: 500, ...ON_SPECS })];
     const releasesOnNodes = { n2: '0.99.87', n3: '0.99.87' };

@@ -1,7 +1,6 @@
 import { isSubset } from 'es-toolkit';
 import type { Member } from '../../contracts/contract.js';
 import { isFirstChoice } from '../../contracts/route.js';
-import { memberName } from '../../model/member-result.js';
 import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext } from '../check.js';
 import { attempt, type Judging, together } from '../judging.js';
@@ -13,14 +12,17 @@ import { declaredModels, fetchRouteProviders, type RouteProviders } from './memb
 
 // An older node also calls disabled members and idle spares. A node that can lock must not repeat such a chat for comparison.
 
+/** Without a model, this stands for any model of the provider. */
+type Wanted = Pick<Member, 'provider'> & Partial<Member>;
+
 /** The selection model of an autoselect and a direct model are members of no choice. */
-function callsFirst({ members, choices }: RouteProviders, member: Member): boolean {
-  const isMember = (one: Member): boolean => memberName(one) === memberName(member);
+function callsFirst({ members, choices }: RouteProviders, { provider, model }: Wanted): boolean {
+  const isMember = (one: Member): boolean => one.provider === provider && one.model === (model ?? one.model);
   const entries = choices.flatMap((choice) => choice.members.filter(isMember));
   return entries.length === 0 ? members.some(isMember) : entries.some(isFirstChoice);
 }
 
-export function* mayCall(ctx: CheckContext, node: string, member: Member): Judging<boolean> {
+export function* mayCall(ctx: CheckContext, node: string, member: Wanted): Judging<boolean> {
   const [identity] = globalIdentities(ctx.cluster);
   if (identity === undefined || !(yield* isGuarded(ctx, node)) || (yield* keyedProvidersOn(ctx, node)).includes(member.provider))
     return true;
@@ -28,7 +30,7 @@ export function* mayCall(ctx: CheckContext, node: string, member: Member): Judgi
   return routes.some((route) => route.kind === 'value' && callsFirst(route.value, member));
 }
 
-export function* nodesToCompare(ctx: CheckContext, failedNode: string, member: Member): Judging<readonly string[]> {
+export function* nodesToCompare(ctx: CheckContext, failedNode: string, member: Wanted): Judging<readonly string[]> {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
   if (predatesRevision(ctx, 14) || (yield* isGuarded(ctx, failedNode))) return nodes;
   const allowed = yield* together(nodes.map((node) => mayCall(ctx, node, member)));
