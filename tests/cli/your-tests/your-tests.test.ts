@@ -207,6 +207,7 @@ test('a spare stands in for a route whose first choice rejects its key, as it do
   const { exitCode, text } = await cluster.gate('title');
   expect(exitCode, text).toBe(0);
   expect(text).toMatch(/WARNING Provider oak .* 401 .* gave the tests to the spare directly/);
+  expect(await cluster.gate('stream')).toMatchObject({ exitCode: 2 });
 });
 
 test.for([
@@ -221,6 +222,15 @@ test.for([
     const { exitCode, text } = await cluster.gate('title', { ROUTE: 'rotation/spares' });
     expect({ exitCode, text }).toMatchObject({ exitCode: 1, text: expect.stringContaining(`fails with ${provider}/${provider}-1`) });
   }
+});
+
+test('a wrong spare fails the tests also if only a later node needs it', async () => {
+  await using cluster = await aCluster(2);
+  const wrongSpare = { when: { provider: 'ash', contains: 'as JSON' }, text: 'Gladly.' };
+  cluster.nodes[0]?.script([wrongSpare, TITLE]);
+  cluster.nodes[1]?.script([{ when: { provider: 'oak', contains: 'as JSON' }, status: 400 }, wrongSpare, TITLE]);
+  const { exitCode, text } = await cluster.gate('title', { ROUTE: 'rotation/spares' });
+  expect({ exitCode, text }).toMatchObject({ exitCode: 1, text: expect.stringContaining('ash/ash-1') });
 });
 
 test('without a global token, the tests of a direct model run on each node, also after a failed chat', async () => {
