@@ -55,8 +55,7 @@ function readmeFile(keys: object = {}): string {
 
 await lab.upstreams.script([{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }]);
 
-const NO_PREVENTION =
-  'cannot prevent a cooldown of the providers behind autoselect/coding-default: add a global token. On a release with locks, this run may also have locked a provider that denies a spec (aisbf-check explain provider-locked)';
+const NO_PREVENTION = 'cannot prevent a cooldown of the providers behind autoselect/coding-default: add a global token';
 const UNKNOWN_TURNS = 'it is unknown whether members of autoselect/coding-default take turns: only a global token can list them';
 
 /** Without a global token, each node gets the spec three times, to meet members that may take turns. */
