@@ -77,7 +77,7 @@ export async function main(_args: readonly string[], root: string): Promise<numb
   process.chdir(folder);
   try {
     await runNights();
-    await screenshot(pathToFileURL('reports/report.html').href, '1160,932', join(root, 'docs/images/report.png'));
+    await screenshot(pathToFileURL('reports/report.html').href, '1160,945', join(root, 'docs/images/report.png'));
     await execa(process.execPath, [join(root, 'scripts/allure-pages.mjs'), join(folder, 'reports')]);
     const page = `${pathToFileURL('reports/allure-report/shop/index.html')}#${anchorOfFailedSpec('reports/allure-results/shop')}`;
     await screenshot(page, '1160,900', join(root, 'docs/images/allure.png'));
