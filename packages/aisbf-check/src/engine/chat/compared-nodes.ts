@@ -37,7 +37,7 @@ export function* nodesToCompare(ctx: CheckContext, failedNode: string, member: W
   return nodes.filter((_, index) => allowed[index]);
 }
 
-/** True if all these nodes may get a member's control chat, whichever of them has needed it first. */
+/** True if each of these nodes may get a member's control chat. */
 export function* mayCompareOnAll(ctx: CheckContext, nodes: readonly string[], member: Member): Judging<boolean> {
   if (predatesRevision(ctx, 14)) return true;
   const guarded = yield* together(nodes.map((node) => isGuarded(ctx, node)));
